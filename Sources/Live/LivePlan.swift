@@ -241,6 +241,7 @@ struct LivePlan: Sendable {
     refuse(["durability"], in: source["strategy"], "real servers use this machine's disk")
     for entry in source["script"]?.elements ?? [] {
       refuse(["skip"], in: entry, "a real server's clock cannot jump")
+      refuse(["random-seed"], in: entry, "a real server draws its own random numbers")
     }
     refuse(["record"], in: source["workload"], "record sizes are only simulated")
     for section in [source["network"]] + (source["network"]?["links"]?.elements ?? []) {

@@ -43,7 +43,7 @@ import Testing
       "SELECT n FROM stock WHERE id = :id; ABORT IF :n = 0; UPDATE stock SET n = n - 1 WHERE id = :id"
     let search = try ConflictSearch(Self.scenario(dialect: dialect, sql: sql, strategy: Self.raft))
     let conditions = search.coverage.conditions
-    #expect(conditions.allSatisfy { $0.place == "test.yaml:14" })
+    #expect(conditions.allSatisfy { $0.place == "call, line 1" })
     #expect(conditions.filter { !$0.isSearch }.map(\.onlyResult) == [nil])
     #expect(Set(conditions.filter(\.isSearch).map(\.onlyResult)) == [true])
     #expect(search.verdict == .holds)
@@ -79,8 +79,21 @@ import Testing
     #expect(search.verdict != .holds)
     #expect(
       search.gaps.allSatisfy {
-        $0.kind == .conditionNotReached && $0.reason.contains("test.yaml:14")
+        $0.kind == .conditionNotReached && $0.reason.contains("call, line 1")
       })
+  }
+
+  /// Two calls of different homes meet on one of 300 rows only by chance.
+  @Test(.slow) func rowsThatRandomChoosesAreFound() throws {
+    let scenario = try Self.scenario(
+      sql:
+        "SELECT 1 + floor(random() * 300)::integer AS own; UPDATE stock SET n = n - 1 WHERE id = :own AND n > 0",
+      more: "homes: {by: {call: id}}"
+    ).changed(by: ["workload.data='INSERT INTO stock SELECT i, 1 FROM generate_series(1, 300) i'"])
+    let conflict = try #require(ConflictSearch(scenario).conflicts.first)
+    #expect(
+      try Runner.run(scenario.changed(by: conflict.overrides), seed: 77).run.validity(of: "rule")
+        == "violated")
   }
 
   /// The keys 1 and 3 have the same home unless the scenario says otherwise.
@@ -108,7 +121,7 @@ import Testing
   @Test(.slow) func aRunWhoseRulesHeldGetsAShortSearch() throws {
     let scenario = try Self.scenario(sql: "UPDATE stock SET n = n - 1 WHERE id = :id AND n > 0")
       .changed(by: [
-        "workload.data=INSERT INTO stock VALUES (1, 500), (2, 500)", "workload.think=1s",
+        "workload.data='INSERT INTO stock VALUES (1, 500), (2, 500)'", "workload.think=1s",
       ])
     let design = (scenario: scenario, run: try Runner.run(scenario, seed: 1).run)
     #expect(design.run.validity(of: "rule") == "holds")

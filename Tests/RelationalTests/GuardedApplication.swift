@@ -169,7 +169,7 @@ struct GuardedApplication {
   {
     let keyType = spelling.keys == .text ? "text" : "integer"
     let keys = "{choice: [\((1...3).map { Self.key($0, spelling) }.joined(separator: ", "))]}"
-    var parameters = [(name: "item", type: keyType, values: keys), ("entry", "uuid", "uuid")]
+    var parameters: [(name: String, type: String, values: String)] = [("item", keyType, keys), ("entry", "uuid", "uuid")]
     if [.rarely, .rarelyOther].contains(target) {
       parameters.append(("dice", "integer", "{range: [1, 40]}"))
     }

@@ -129,7 +129,7 @@ import Testing
         registers[key] == nil ? RowImage(table: 0, writer: 1, values: []).packed : nil
       try tables.update([key], from: registers, now: Int64(random.below(10)) * 500_000_000)
       for (sql, unbroken) in rules {
-        let followed = try tables.query(sql, limit: 50, explains: false)
+        let followed = try tables.result(ofRule: sql, limit: 50)
         #expect(try followed.rows == tables.query(sql, limit: 50).rows, "state \(state): \(sql)")
         if followed.rows == unbroken, followed.work > 30 { costlyStates[sql, default: 0] += 1 }
       }
@@ -166,15 +166,17 @@ import Testing
       }
       try tables.update(changed.map(\.key), from: registers)
       for sql in Self.following + Self.others {
-        let followed = try? tables.query(sql, limit: 50, explains: false)
+        let followed = try? tables.result(ofRule: sql, limit: 50)
         let whole = try? tables.query(sql, limit: 50, explains: true)
         #expect(followed?.rows == whole?.rows, "state \(state): \(sql)")
         guard Self.following.contains(sql) else { continue }
         let work = try #require(followed).work
-        if costlyStates[sql] == 2 { #expect(work <= 30, "state \(state): \(sql)") }
+        if costlyStates[sql] ?? 0 >= 2 || work < StandingStart.leastWork {
+          #expect(work < StandingStart.leastWork, "state \(state): \(sql)")
+        }
         // A query follows the changes after two costly runs. EXISTS is cheap while an early row
         // matches, so its two can come in any state.
-        if work >= StandingQuery.leastWork { costlyStates[sql, default: 0] += 1 }
+        if work >= StandingStart.leastWork { costlyStates[sql, default: 0] += 1 }
       }
     }
   }

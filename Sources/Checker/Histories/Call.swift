@@ -19,8 +19,8 @@ package struct Call: Sendable, Hashable {
     package static let staysOpen: Traits = Traits(rawValue: 8)
     /// A standby cannot run it, although it may be read-only.
     package static let needsPrimary: Traits = Traits(rawValue: 16)
-    /// It carries `skipped`.
-    fileprivate static let skips: Traits = Traits(rawValue: 32)
+    /// It carries `skipped` and `randomSeed`.
+    fileprivate static let scripted: Traits = Traits(rawValue: 32)
     fileprivate static let limit: Key = .min + 64
   }
 
@@ -54,6 +54,8 @@ package struct Call: Sendable, Hashable {
   package var now: Int64?
   /// The nanoseconds that a script has skipped so far. SQL's clock is ahead of `now` by that much.
   package var skipped: Int64 = 0
+  /// Selects its random numbers. With zero, the run's seed and the call's number do.
+  package var randomSeed: Int64 = 0
 
   package var isReadOnly: Bool { traits.contains(.readOnly) }
 
@@ -68,7 +70,10 @@ package struct Call: Sendable, Hashable {
       case (let number, let transaction, var values)? = value.unpacked,
       let time = values.popLast()
     else { return nil }
-    if traits.contains(.skips) { skipped = values.popLast()?.integer ?? 0 }
+    if traits.contains(.scripted) {
+      randomSeed = values.popLast()?.integer ?? 0
+      skipped = values.popLast()?.integer ?? 0
+    }
     if traits.contains(.stepwise), values.count >= 4 {
       func field(_ place: Int) -> Int64 { values[values.count - 4 + place].integer ?? 0 }
       step = Step(
@@ -76,7 +81,7 @@ package struct Call: Sendable, Hashable {
       values.removeLast(4)
     }
     (self.number, self.transaction, arguments) = (number, Int(transaction), values)
-    (self.traits, now) = (traits.subtracting(.skips), time.integer)
+    (self.traits, now) = (traits.subtracting(.scripted), time.integer)
   }
 
   /// Returns one of its requests.
@@ -96,9 +101,10 @@ package struct Call: Sendable, Hashable {
         values.append(.integer(field))
       }
     }
-    if skipped != 0 { values.append(.integer(skipped)) }
+    let isScripted: Bool = skipped != 0 || randomSeed != 0
+    if isScripted { values += [.integer(skipped), .integer(randomSeed)] }
     values.append(now.map(Datum.integer) ?? .null)
-    let all: Traits = skipped == 0 ? traits : traits.union(.skips)
+    let all: Traits = isScripted ? traits.union(.scripted) : traits
     return .write(.min + all.rawValue, Datum(packing: number, Int64(transaction), values))
   }
 }

@@ -58,6 +58,9 @@ struct Progress {
     Terminal.status(String(status.prefix((Terminal.width ?? 80) - 1)))
   }
 
+  /// Shows a line of its own on a terminal. An empty one clears it.
+  static func tell(_ line: String) { if isatty(STDERR_FILENO) == 1 { Terminal.status(line) } }
+
   /// Clears the line.
   func end() {
     bar.end()

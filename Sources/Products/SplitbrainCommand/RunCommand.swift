@@ -211,16 +211,34 @@ struct RunCommand: ParsableCommand {
     progress.end()
     let showsFixes: Bool = format.isText || files.html != nil || details
     let isForPeople: Bool = (format.isText || files.html != nil) && !repetitions.checksOnly
+    var isConcluded: Bool = false
+    /// Prints the verdict before a long search for fixes, and then its progress.
+    func whenLong(_ searches: [FixSearch], tried: Int) {
+      if !isConcluded {
+        conclude(
+          report, zip(designs, searches).map { ($0.run, $1) }, manySeeds: false, endsHere: false)
+      }
+      isConcluded = true
+      if !quiet { Progress.tell("Searching for a fix: \(Phrase.count(tried, "change")) tried") }
+    }
     let searches: [FixSearch?] =
       showsFixes && !Terminal.isInterrupted
-      ? FixSearch.all(for: designs, glancing: isForPeople, threads: worlds.cores.threads) {
-        Terminal.isInterrupted
-      }
+      ? FixSearch.all(
+        for: designs, glancing: isForPeople, threads: worlds.cores.threads,
+        whenLong: format.isText ? whenLong : nil
+      ) { Terminal.isInterrupted }
       : designs.map { _ in nil }
+    if isConcluded, !quiet { Progress.tell("") }
     let shown = zip(designs, searches).map { (run: $0.run, search: $1) }
     // A file of half the runs would look like one of all.
     if !Terminal.isInterrupted { try pages.write(report, shown) }
     switch format {
+    case .text where isConcluded:
+      Terminal.out(colors.color) {
+        "\n"
+          + RunReport(shown, replay: replay).lateFixes(width: Terminal.width ?? 80, isColored: $0)
+      }
+      if let run = shown.first?.run { Terminal.out("  replay: \(replay) --seed \(run.seed)\n") }
     case .text: conclude(report, shown, manySeeds: manySeeds)
     case .json:
       for (run, search) in shown where details {
@@ -246,7 +264,7 @@ struct RunCommand: ParsableCommand {
   /// What is said of all runs together.
   private func conclude(
     _ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)],
-    manySeeds: Bool
+    manySeeds: Bool, endsHere: Bool = true
   ) {
     if quiet, report.verdict == .holds, report.requirementsVerdict == .holds { return }
     if manySeeds {
@@ -266,7 +284,7 @@ struct RunCommand: ParsableCommand {
       }
     }
     // Whatever came before, a failing run ends with the line that replays it.
-    if shown.count > 1, let bad = report.seedToReplay {
+    if endsHere, shown.count > 1, let bad = report.seedToReplay {
       Terminal.out("  replay: \(replay) --seed \(bad)\n")
     }
   }

@@ -34,8 +34,7 @@ package struct ConflictTrial: Sendable, Hashable {
     /// The rows that it changed in memory: the name of each initial row, and the table of each other
     /// one, in ascending order. Nil if they are not known.
     package var changes: [String]?
-    /// Whether random numbers or the clock can make it do something else in a replay.
-    package var usesChance: Bool = false
+    /// Whether the clock can make it do something else in a replay.
     package var usesClock: Bool = false
 
     package var side: Int? { if case .side(let side) = phase { side } else { nil } }

@@ -100,3 +100,8 @@ extension Catalog {
     }
   }
 }
+
+extension TableWorkload {
+  /// The work of copying its initial rows for a run, in the units of the search for conflicts.
+  package var workOfLoading: Int { initialRowCount / 20 }
+}

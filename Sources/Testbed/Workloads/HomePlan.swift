@@ -31,7 +31,8 @@ package struct HomePlan: Sendable {
     let by: Setting? = options.setting(
       "by", "parameter per transaction",
       "for each routed transaction, the parameter that selects its region. An integer selects the "
-        + "region at that index, modulo the number of regions, and other values are hashed")
+        + "region at that index, modulo the number of regions, and other values are hashed. "
+        + "The name of a region sends all its calls there")
     let share: Ratio = options.ratio(
       "local", default: .never, "the share of the routed calls that come from their home region")
     options.describeDefault(of: "local", as: "randomness decides")
@@ -89,7 +90,7 @@ package struct HomePlan: Sendable {
   /// Whether `keys` states the home of a key, or the key is the name of a region.
   package func fixesHome(of value: Datum) -> Bool {
     let text: String = Self.text(ofKey: value)
-    return stated[text] != nil || regions.contains { topology.name(of: $0) == text }
+    return stated[text] != nil || isRegion(text)
   }
 
   /// Returns the parameter that selects a transaction's region, or nil if it is not routed.
@@ -119,6 +120,12 @@ package struct HomePlan: Sendable {
   package func key(of call: NamedCall) -> Datum? {
     let name: String? = parameter(of: call.name)
     return call.arguments.first { $0.name == name }?.value
+      ?? name.flatMap { isRegion($0) ? .text($0) : nil }
+  }
+
+  /// Whether a name is that of a region which can be a home.
+  package func isRegion(_ name: String) -> Bool {
+    regions.contains { topology.name(of: $0) == name }
   }
 
   /// The regions that take the keys of a home, in the order in which they do.

@@ -33,6 +33,8 @@ package struct NamedCall: Sendable, Hashable {
   /// The time that passes for SQL just before the call, without being simulated.
   package var skip: Duration = .zero
   package var pause: Pause?
+  /// Selects its random numbers, in place of the run's seed.
+  package var randomSeed: Int?
 
   package init(name: String, arguments: [Argument]) {
     self.name = name
@@ -54,7 +56,12 @@ package struct NamedCall: Sendable, Hashable {
     let until: Duration? = options.duration(
       "resume-at", in: .zero...Duration.longest,
       "the time at which a call goes on after pause-after")
-    for key in ["params", "skip", "pause-after"] { options.needs(key, name != nil, "transaction:") }
+    randomSeed = options.integer(
+      "random-seed", in: 1...Int(Int64.max >> 8),
+      "selects the call's random numbers, whatever the run's seed")
+    for key in ["params", "skip", "pause-after", "random-seed"] {
+      options.needs(key, name != nil, "transaction:")
+    }
     options.needs("pause-after", until != nil, "resume-at:")
     options.needs("resume-at", statements != nil, "pause-after:")
     if let statements, let until { pause = Pause(after: statements, until: until) }
@@ -76,6 +83,7 @@ package struct NamedCall: Sendable, Hashable {
   package func written(into entry: Setting) -> Setting {
     var entry: Setting = entry.with("transaction", .word(name))
     if skip > .zero { entry = entry.with("skip", .word("\(skip)")) }
+    if let randomSeed { entry = entry.with("random-seed", .word("\(randomSeed)")) }
     if let pause {
       entry = entry.with("pause-after", .word("\(pause.statements)"))
         .with("resume-at", .word("\(pause.until)"))

@@ -37,6 +37,7 @@ package final class TrialRegion {
     own.pinsSequenceValues = false
     own.leavesSequenceGaps = false
     own.mergesRows = true
+    own.sharesRandomness = true
     let run: SQLRun = SQLRun(database, workload.transactions, own, seed: 0)
     run.keepsResults = keepsResults
     region = try LoneRegion(run)
@@ -55,11 +56,9 @@ package final class TrialRegion {
   /// - Parameters:
   ///   - call: The call.
   ///   - sequences: The state of the sequences, and which of their values the call gets.
-  ///   - luck: Selects the call's random numbers.
   package func execute(
-    _ call: Call, sequences: (draws: Draws, offset: Int, stride: Int), luck: Int = 0
+    _ call: Call, sequences: (draws: Draws, offset: Int, stride: Int)
   ) -> Outcome {
-    engine.run.seed = UInt64(luck)
     engine.sequences.assume(
       sequences.draws, offset: Int64(sequences.offset), stride: Int64(sequences.stride))
     let execution: Execution = engine.execute(call)

@@ -123,6 +123,14 @@ extension OpenTransaction: SQLStorage {
     try region.storage.rows(of: table, matching: lookup, values)
   }
 
+  func value(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], skipping count: Int,
+    isDescending: Bool
+  ) throws -> SQLValue? {
+    try region.storage.value(
+      of: table, matching: lookup, values, skipping: count, isDescending: isDescending)
+  }
+
   func noteRead(of table: Int, key: [SQLValue]) { noteRead(of: table, key: key, at: .max) }
   func forgetReads() { uses = [] }
   func random() -> UInt64 { fresh.random.next() }

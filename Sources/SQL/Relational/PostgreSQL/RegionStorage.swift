@@ -53,6 +53,8 @@ final class RegionStorage: SQLStorage {
     -> SQLSession
   {
     forgetReads()
+    // `FinalTables.adopt` can have numbered the rows anew.
+    if sequences == nil { last = nil }
     let session = SQLSession(
       changed ?? schema, storage: transaction ?? self, patterns: patterns, concurrency: transaction)
     (session.tablesWithoutIdentity, session.settings) = (tablesWithoutIdentity, settings)
@@ -164,13 +166,14 @@ final class RegionStorage: SQLStorage {
       guard let row = key(of: table, values).map(cache.row), row.exists else { return }
       return try body(model.row(from: row.values))
     }
-    let data = zip(lookup.terms, values).compactMap {
-      $0.column == nil ? Datum.text($1.identity) : Self.datum(of: $1, $0.type)
-    }
-    guard data.count == values.count else { return }
+    guard let (identity, data) = bindings(of: lookup, values, in: model) else { return }
     // The body can run the same search, which then needs a statement of its own.
-    let query = try queries[table].removeValue(forKey: lookup.identity) ?? prepare(lookup, table)
-    defer { queries[table][lookup.identity] = query }
+    let query: Statement =
+      try queries[table].removeValue(forKey: identity)
+      ?? connection.prepare(
+        "\(cache.tables[table].select) WHERE \(conditions(of: lookup, in: model)) ORDER BY \(order(of: lookup, in: table))"
+      )
+    defer { queries[table][identity] = query }
     query.bind(data)
     let columns: Range<Int> = cache.tables[table].columns.indices
     var failure: (any Error)?
@@ -185,15 +188,62 @@ final class RegionStorage: SQLStorage {
     if let failure { throw failure }
   }
 
-  private func prepare(_ lookup: RowLookup, _ table: Int) throws -> Statement {
+  func value(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], skipping count: Int,
+    isDescending: Bool
+  ) throws -> SQLValue? {
     let (model, stored) = (schema.tables[table], cache.tables[table])
-    let conditions =
-      lookup.terms.map { "\($0.sql(in: model, isKey: true)) = ?" } + [
+    guard visibleRows == nil, let column = lookup.range?.column,
+      let (_, data) = bindings(of: lookup, values, in: model)
+    else { return nil }
+    let name: String = stored.list([column])
+    let sql: String =
+      "SELECT \(name) FROM \(stored.name.quotedName) WHERE \(conditions(of: lookup, in: model)) "
+      + "ORDER BY \(name)\(isDescending ? " DESC" : "") LIMIT 1 OFFSET ?"
+    let rows: [[Datum]] = try cache.sandbox.unlimited {
+      try connection.values(sql, data + [.integer(Int64(count))])
+    }
+    return try rows.first.map { try model.value(of: $0[0], inColumn: column) }
+  }
+
+  /// The stored ends of a lookup's range, each with its comparison.
+  private func ends(of lookup: RowLookup, in model: TableModel) -> [(sign: String, value: Datum)] {
+    guard let range = lookup.range else { return [] }
+    let type: SQLType = SQLType(model.columns[range.column].type.kind)
+    return [(">=", range.lowest), ("<=", range.highest)].compactMap { sign, value in
+      value.flatMap { Self.datum(of: $0, type) }.map { (sign, $0) }
+    }
+  }
+
+  /// Returns the identity of a lookup's query, and the values of its `conditions`. Returns nil if no row can match.
+  private func bindings(of lookup: RowLookup, _ values: [SQLValue], in model: TableModel) -> (
+    [Int], [Datum]
+  )? {
+    let data: [Datum] = zip(lookup.terms, values).compactMap {
+      $0.column == nil ? Datum.text($1.identity) : Self.datum(of: $1, $0.type)
+    }
+    guard data.count == values.count else { return nil }
+    guard let range = lookup.range else { return (lookup.identity, data) }
+    let ends: [(sign: String, value: Datum)] = ends(of: lookup, in: model)
+    return (
+      lookup.identity + [.max, range.column] + ends.map { $0.sign == ">=" ? 0 : 1 },
+      data + ends.map(\.value)
+    )
+  }
+
+  private func conditions(of lookup: RowLookup, in model: TableModel) -> String {
+    let name: String = lookup.range.map { model.columns[$0.column].name.quotedName } ?? ""
+    let all: [String] =
+      lookup.terms.map { "\($0.sql(in: model, isKey: true)) = ?" }
+      + ends(of: lookup, in: model).map { "\(name) \($0.sign) ?" } + [
         lookup.predicate?.sql(in: model) ?? "1"
       ]
-    return try connection.prepare(
-      "\(stored.select) WHERE \(conditions.joined(separator: " AND ")) ORDER BY \(stored.list(stored.key))"
-    )
+    return all.joined(separator: " AND ")
+  }
+
+  /// A plus sign keeps SQLite from reading all rows by their key, just to avoid sorting a few.
+  private func order(of lookup: RowLookup, in table: Int) -> String {
+    (lookup.range == nil ? "" : "+") + cache.tables[table].list(cache.tables[table].key)
   }
 
   func noteRead(of table: Int, key values: [SQLValue]) {

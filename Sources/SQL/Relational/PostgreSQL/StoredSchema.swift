@@ -110,9 +110,11 @@ extension DatabaseSchema {
       "(\(lookup.terms.map { $0.sql(in: table, isKey: true) }.joined(separator: ", ")))"
         + (lookup.predicate.map { " WHERE \($0.sql(in: table))" } ?? "")
     }
-    let others = (table.indexedColumns + table.foreignKeys.map { $0.columns[0] }).distinct.map {
-      "(\(table.names([$0])))"
-    }
+    let all: [[Int]] =
+      table.indexes + table.foreignKeys.map(\.columns) + table.indexedColumns.map { [$0] }
+    let others: [String] = all.distinct.filter { own in
+      !(all + [table.primaryKey]).contains { $0.count > own.count && $0.starts(with: own) }
+    }.map { "(\(table.names($0)))" }
     return (uniques + others).enumerated().map { number, definition in
       let name = "\(table.name) index \(number + 1)"
       let isUnique = number < keys.count && !keys[number].timing.isDeferrable

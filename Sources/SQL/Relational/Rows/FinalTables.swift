@@ -20,9 +20,8 @@ package final class FinalTables {
   private var prepared: [String: (query: PreparedQuery, storage: RegionStorage)] = [:]
   private var guarded: [String: GuardedStatement] = [:]
   /// The queries that follow each `update`, each with its last whole result.
-  private var standing: [String: (query: StandingQuery, whole: QueryResult)] = [:]
-  /// The queries that were costly when they last ran whole. The value says whether it is still
-  /// worth trying to make one a `StandingQuery`.
+  private var standing: [String: (query: any StandingQuery, whole: QueryResult)] = [:]
+  /// The rules that have run. The value says whether it is still worth trying to make one a `StandingQuery`.
   private var costly: [String: Bool] = [:]
   /// For each table, the foreign keys that refer to it.
   private(set) lazy var references: [Int: [(child: Int, key: SQLTable.ForeignKey)]] =
@@ -142,6 +141,9 @@ package final class FinalTables {
 
   // MARK: Invariants
 
+  /// Following a changed row costs about as much as looking at this many.
+  private static let workPerChangedRow: Int = 8
+
   /// The first rows of a query.
   package struct QueryResult: Sendable {
     package var columns: [String] = []
@@ -159,36 +161,83 @@ package final class FinalTables {
     package var quotedStrings: [String] = []
   }
 
-  /// Runs a query. Without `explains`, the result has no `keys` and no `quotedStrings`, and a costly
-  /// query that runs again follows the changed rows if it can.
+  /// Runs a query once. Without `explains`, the result has no `keys` and no `quotedStrings`.
   package func query(_ sql: String, limit: Int, seed: UInt64 = 0, explains: Bool = true)
     throws(SQLError) -> QueryResult
   {
-    guard !explains else { return try wholeQuery(sql, limit: limit, seed: seed, explains: true) }
+    try wholeQuery(sql, limit: limit, seed: seed, explains: explains)
+  }
+
+  /// Runs a rule's query, without explaining it. A costly one follows the changed rows if it can.
+  ///
+  /// Its `work` does not depend on what other tables have already computed, so budgets stay deterministic.
+  package func result(ofRule sql: String, limit: Int, seed: UInt64 = 0) throws(SQLError)
+    -> QueryResult
+  {
+    if costly[sql] == nil, let initial = initialResult(of: sql, limit: limit),
+      initial.work >= StandingStart.leastWork + Self.workPerChangedRow * cache.changedKeys.count
+    {
+      startFollowing(sql, whole: initial, limit: limit)
+    }
     cache.sandbox.allow(steps: Sandbox.databaseSteps)
-    if let (query, whole) = standing[sql], let found = try? query.rows(limit: limit) {
+    if let (query, whole) = standing[sql],
+      let found = try? query.rows(limit: limit, wholeWork: whole.work)
+    {
       var result: QueryResult = whole
-      result.rows = found.rows
-      result.work = found.work
+      (result.rows, result.work) = found
       return result
     }
-    var result: QueryResult = try wholeQuery(sql, limit: limit, seed: seed, explains: false)
-    guard result.work >= StandingQuery.leastWork, cache.rejected.isEmpty else { return result }
-    // A query that runs only once is not worth a second pass over its tables.
-    guard costly.updateValue(costly[sql] == nil, forKey: sql) == true else { return result }
-    if let query = StandingQuery(sql, on: self), (try? query.start()) != nil {
-      let first = try? query.rows(limit: limit)
-      // The whole result guards against a query that was split wrongly.
-      if first?.rows ?? result.rows == result.rows { standing[sql] = (query, result) }
-      result.work += first?.work ?? 0
+    let result: QueryResult = try wholeQuery(sql, limit: limit, seed: seed, explains: false)
+    standing[sql]?.whole = result
+    // A query that runs only once is not worth a pass over all changed rows.
+    if result.work >= StandingStart.leastWork, costly[sql] == true {
+      startFollowing(sql, whole: result, limit: limit)
     }
+    costly[sql] = costly[sql] ?? true
     return result
   }
 
-  /// Returns the usual cost of a query in one of many states, given its cost when it runs whole.
+  /// Nil after DDL, and if the query fails there.
+  private func initialResult(of sql: String, limit: Int) -> QueryResult? {
+    database === run.rows.database ? try? database.initialResult(of: sql, limit: limit) : nil
+  }
+
+  private func startFollowing(_ sql: String, whole: QueryResult, limit: Int) {
+    guard cache.rejected.isEmpty else { return }
+    costly[sql] = false
+    let initial: QueryResult? = initialResult(of: sql, limit: limit)
+    let shared: StandingStart? = initial.flatMap { initial in
+      database.standingStarts.value(for: [sql]) {
+        (try? FinalTables(database)).flatMap {
+          StandingStart(sql, on: $0, whole: initial, limit: limit)
+        }
+      }
+    }
+    guard
+      let start = initial == nil
+        ? StandingStart(sql, on: self, whole: whole, limit: limit) : shared,
+      let query = start.make(sql, self)
+    else { return }
+    query.state = start.state
+    let keys: [Key] = initial == nil ? [] : cache.changedKeys
+    func add(_ rows: [RowImage], sign: Int) throws {
+      cache.sandbox.allow(steps: .max)
+      for row in rows where row.exists { try query.add(row.values, of: row.table, sign: sign) }
+    }
+    do {
+      try cache.withInitialRows(at: query.readsChangedRows ? keys : []) {
+        try add(keys.map { run.rows.initial[Int($0)] }, sign: -1)
+      }
+      try add(keys.map(cache.row), sign: 1)
+    } catch { return }
+    standing[sql] = (query, whole)
+  }
+
+  /// Returns the usual cost of a rule in one of many states, given its cost when it runs whole.
   package func repeatedCost(of sql: String, whole: Int) -> Int {
-    let least: Int = StandingQuery.leastWork
-    return whole > least && StandingQuery(sql, on: self) != nil ? least : whole
+    let least: Int = StandingStart.leastWork
+    guard whole > least else { return whole }
+    return AggregateQuery(sql, on: self) != nil || KeyedQuery(sql, on: self) != nil ? least : whole
   }
 
   private func wholeQuery(_ sql: String, limit: Int, seed: UInt64, explains: Bool)
@@ -243,17 +292,11 @@ package final class FinalTables {
       throw SQLiteError(refusing: "the query must not write", at: 0)
     }
     guarded[sql] = query
-    var rows: [[Datum]] = []
-    try query.statement.each(cache.loader) {
-      rows.append($0)
-      return rows.count < limit
-    }
+    let rows: [[Datum]] = try query.statement.firstRows(limit, on: cache.loader)
     var result = QueryResult()
     result.columns = query.statement.columns
     result.rows = rows.map { $0.map(\.literal) }
-    // SQLite runs about this many instructions in the time that the other dialect needs for a row.
-    result.work =
-      Int(sqlite3_stmt_status(query.statement.handle, SQLITE_STMTSTATUS_VM_STEP, 1)) / 30
+    result.work = query.statement.takeWork()
     result.tables = tables.indices.filter { query.reads.contains(tables[$0].name.lowercased()) }
     result.allTables = result.tables
     guard explains else { return result }
@@ -292,4 +335,33 @@ package final class FinalTables {
       try $0.export(to: path)
     }
   }
+}
+
+extension UserDatabase {
+  /// Returns a rule's rows in the initial data. All scenarios and runs share them.
+  package func initialResult(of sql: String, limit: Int) throws(SQLError) -> FinalTables.QueryResult
+  {
+    try initialResults.value(for: [sql, "\(limit)"]) { () throws(SQLError) in
+      let tables: FinalTables
+      do { tables = try FinalTables(self) } catch {
+        throw SQLError("the initial rows cannot be queried: \(error)")
+      }
+      // Only SQLite's explanation is cheap, and only it has the quoted strings.
+      return try tables.query(sql, limit: limit, explains: !runsPostgreSQL)
+    }
+  }
+}
+
+extension Statement {
+  func firstRows(_ limit: Int, on connection: Connection) throws -> [[Datum]] {
+    var rows: [[Datum]] = []
+    try each(connection) {
+      rows.append($0)
+      return rows.count < limit
+    }
+    return rows
+  }
+
+  /// Returns its cost since the last call, in rows. SQLite runs about 30 instructions in the time that the other dialect needs for a row.
+  func takeWork() -> Int { Int(sqlite3_stmt_status(handle, SQLITE_STMTSTATUS_VM_STEP, 1)) / 30 }
 }

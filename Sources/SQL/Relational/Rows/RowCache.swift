@@ -213,6 +213,22 @@ final class RowCache {
     }
   }
 
+  /// The keys whose rows may differ from the initial ones.
+  var changedKeys: [Key] { entries.indices.filter { entries[$0].value != .null }.map { Key($0) } }
+
+  /// Lets `body` see the initial versions of some rows.
+  func withInitialRows(at keys: [Key], _ body: () throws -> Void) rethrows {
+    let values: [Key: Datum] = Dictionary(
+      uniqueKeysWithValues: keys.map { ($0, entries[Int($0)].value) })
+    keys.forEach(invalidate)
+    refresh { _ in nil }
+    defer {
+      keys.forEach(invalidate)
+      refresh { values[$0] }
+    }
+    try body()
+  }
+
   // MARK: Transactions
 
   /// A row as the open transaction sees it.

@@ -20,8 +20,6 @@ package final class LoadedDatabase: Sendable {
   let transactions: Memo<SQLTransaction> = Memo()
   /// The `bulkBytes` of trials that had no error.
   let trials: Memo<[Int]> = Memo()
-  /// The results of queries on the initial rows.
-  package let results: Memo<FinalTables.QueryResult> = Memo()
 
   private init(_ database: UserDatabase, schema: String, data: [DataFile]) {
     self.database = database

@@ -127,7 +127,11 @@ package final class SQLRun {
 
   func randomSeed(of call: Call, in region: Int) -> UInt64 {
     let salt: UInt64 = options.sharesRandomness ? 0 : UInt64(region + 1) << 56
-    return seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt ^ UInt64(call.step?.attempt ?? 0) << 40
+    let own: UInt64 =
+      call.randomSeed == 0
+      ? seed &* 0x9e37_79b9 &+ UInt64(call.number)
+      : UInt64(call.randomSeed) &* 0x9e37_79b9_7f4a_7c15
+    return own ^ salt ^ UInt64(call.step?.attempt ?? 0) << 40
   }
 
   func record(_ trace: TransactionTrace, of call: Call) {

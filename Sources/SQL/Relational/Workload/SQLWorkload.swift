@@ -521,8 +521,9 @@ package struct SQLWorkload: Workload {
 
   /// Returns the argument that selects a call's home, or nil if `homes` does not route it.
   package func homeKey(of transaction: Int, _ arguments: [Datum]) -> Datum? {
-    routing?.homes.parameter(of: transactions[transaction].name)
-      .flatMap(transactions[transaction].parameters.firstIndex).map { arguments[$0] }
+    routing?.homes.parameter(of: transactions[transaction].name).map { name in
+      transactions[transaction].parameters.firstIndex(of: name).map { arguments[$0] } ?? .text(name)
+    }
   }
 
   /// Returns the region that runs a call, or nil if `homes` does not route it.
@@ -531,7 +532,8 @@ package struct SQLWorkload: Workload {
   }
 
   private mutating func call(
-    _ transaction: Int, given: [NamedCall.Argument] = [], client: Int, _ random: inout Random
+    _ transaction: Int, given: [NamedCall.Argument] = [], randomSeed: Int = 0, client: Int,
+    _ random: inout Random
   ) -> Call {
     var arguments: [Datum] = draw(transaction, given: given, client: client, &random)
     if let routing, let share = routing.homes.local, client < routing.clients.count,
@@ -547,7 +549,7 @@ package struct SQLWorkload: Workload {
     var call = Call(
       number: Int64(calls.count + 1), transaction: transaction, arguments: arguments,
       isReadOnly: transactions[transaction].isReadOnly)
-    call.skipped = skipped.nanoseconds
+    (call.skipped, call.randomSeed) = (skipped.nanoseconds, Int64(randomSeed))
     lastCalls[client] = calls.count
     calls.append(call)
     answers.append(nil)
@@ -564,7 +566,7 @@ package struct SQLWorkload: Workload {
     if let skip = scripted?.call?.skip { skipped = min(skipped + skip, Self.mostSkipped) }
     let call = call(
       scripted?.transaction ?? mix?.position(for: client, &random) ?? 0,
-      given: scripted?.call?.arguments ?? [],
+      given: scripted?.call?.arguments ?? [], randomSeed: scripted?.call?.randomSeed ?? 0,
       client: client, &random)
     let steps: [Operation] = call.isReadOnly ? [] : [.write(0, .integer(call.number))]
     var intent: Intent = Intent(

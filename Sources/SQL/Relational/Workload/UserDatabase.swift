@@ -9,6 +9,7 @@ import SQLTypes
 import SchemaImport
 import Simulation
 import Storage
+import Support
 import Synchronization
 
 /// A schema with its initial rows.
@@ -63,6 +64,12 @@ package final class UserDatabase: Sendable {
   let template: [UInt8]
   /// The same with `InterleavedKeys` or `DuplicateRows`, once a run has needed it.
   private let variants: Mutex<[[Bool]: [UInt8]]> = Mutex([:])
+  /// For each rule's query, its result on the initial rows, and what all tables that follow it start from.
+  let initialResults: Memo<FinalTables.QueryResult> = Memo()
+  let standingStarts: Memo<StandingStart?> = Memo()
+  let keyedParts: Memo<[KeyedPart]?> = Memo()
+  /// The same database with rows in fewer tables.
+  package let reductions: Memo<UserDatabase> = Memo(capacity: 4)
   /// The sequences that continue above the largest value of a column, as AUTO_INCREMENT does. Each has the query for that value.
   let largestKeys: [String: String]
 

@@ -36,6 +36,7 @@ extension Binder {
     }
     guard !truth else { return bound }
     bound.equalities = all.flatMap(\.equalities)
+    bound.bounds = all.flatMap(\.bounds)
     bound.joinKeys = all.flatMap(\.joinKeys)
     return bound
   }

@@ -351,12 +351,20 @@ extension Binder {
       traits.isDisjoint(with: [.stable, .volatile, .set])
       ? try folding(type, arguments, evaluate) : BoundExpression(type, evaluate)
     (bound.isSet, cost) = (traits.contains(.set), cost + (bound.constant == nil ? 1 : 0))
-    guard name == "=" else { return bound }
-    bound.equalities = [(0, 1), (1, 0)].compactMap { own, other in
-      Equality(given[own], comparedAs: kinds[own], from: [given[other]]) {
+    guard given.count == 2, ["=", "<", "<=", ">", ">="].contains(name) else { return bound }
+    for (own, other) in [(0, 1), (1, 0)] {
+      let found: Equality? = Equality(given[own], comparedAs: kinds[own], from: [given[other]]) {
         [try operands[other]($0)]
       }
+      guard var limit = found else { continue }
+      limit.isSingle = true
+      if name == "=" {
+        bound.equalities.append(limit)
+      } else {
+        bound.bounds.append(ColumnBound(limit: limit, isLower: name.hasPrefix(">") == (own == 0)))
+      }
     }
+    guard name == "=" else { return bound }
     bound.joinKeys = JoinKey.all(of: given, as: arguments)
     return bound
   }

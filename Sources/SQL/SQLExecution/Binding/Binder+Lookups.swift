@@ -5,13 +5,19 @@ import SQLTypes
 
 extension Binder {
   /// Binds `WHERE`, and returns the scan of the rows that satisfy it.
-  func scan(_ input: Input?, where syntax: Syntax.Expression?) throws -> Scan {
+  ///
+  /// - Parameter ordering: The names of the columns by which a query with a limit sorts its rows.
+  func scan(_ input: Input?, where syntax: Syntax.Expression?, orderedBy ordering: [String] = [])
+    throws -> Scan
+  {
     let conjuncts: [BoundExpression] = try syntax.map(filters) ?? []
     let condition = conjuncts.isEmpty ? nil : try logic(conjuncts, decidedBy: false) { $0 }
     let slots = input?.slots ?? []
     let keys: [JoinKey] = condition?.joinKeys ?? []
     let root = input.map {
-      node(Self.ordered($0, by: keys), condition?.equalities ?? [], keys, pending: slots)
+      node(
+        Self.ordered($0, by: keys), condition?.equalities ?? [], keys, pending: slots,
+        bounds: condition?.bounds ?? [], ordering: slots.count == 1 ? ordering : [])
     }
     return Scan(
       root: root, condition: condition, slots: slots, transientSlots: root?.transientSlots ?? [],
@@ -54,9 +60,10 @@ extension Binder {
   }
 
   /// - Parameter pending: The slots that have no row yet when the input is read.
-  private func node(_ input: Input, _ equalities: [Equality], _ keys: [JoinKey], pending: [Int])
-    -> Scan.Node
-  {
+  private func node(
+    _ input: Input, _ equalities: [Equality], _ keys: [JoinKey], pending: [Int],
+    bounds: [ColumnBound] = [], ordering: [String] = []
+  ) -> Scan.Node {
     func indexed(_ source: Scan.Node, in slot: Int, if isStable: Bool) -> Scan.Node {
       let own: [JoinKey] = keys.filter { isStable && $0.finds(slot, pending: pending) }
       return own.isEmpty ? source : .indexed(source, slot: slot, index: newSlot(), own)
@@ -70,7 +77,15 @@ extension Binder {
       let key = model.primaryKey.compactMap { column in usable.first { $0.column == column } }
       let isByKey = key.count == model.key.count
       if !isByKey { scannedTables.append(table) }
-      let used = isByKey ? key : Array(usable.prefix(2))
+      // A join key reads the table once, and a range from other rows would read it for each of them.
+      let hasJoinKey: Bool =
+        usable.allSatisfy(\.dependencies.isEmpty) && keys.contains { $0.finds(slot, pending: pending) }
+      let limits: [ColumnBound] = bounds.filter {
+        !Self.usable([$0.limit], for: slot, pending: pending).isEmpty
+          && (!hasJoinKey || $0.limit.dependencies.isEmpty)
+      }
+      let (used, range): ([Equality], RangeSearch?) =
+        isByKey ? (key, nil) : Self.path(into: model, usable, limits, ordering: ordering)
       let search = TableSearch(
         table: table, purpose: targetSlots.contains(slot) ? .target : .query,
         keyColumns: usable.map(\.column), triggerFields: usable.map(\.triggerField),
@@ -78,17 +93,19 @@ extension Binder {
         routine: routine, slot: slot)
       usage.searches.append(search)
       let source: Scan.Node = .table(
-        table, slot: slot, model.lookup(by: used.map(\.column)), used, isByKey: isByKey,
+        table, slot: slot, model.lookup(by: used.map(\.column)), used, range, isByKey: isByKey,
         report: { frame in
           try frame.session.observeSearch?(search, usable.map { try $0.values(frame) })
         })
-      return indexed(source, in: slot, if: !isByKey && usable.allSatisfy(\.dependencies.isEmpty))
+      let inputs: [Equality] = usable + (range?.bounds.map(\.limit) ?? [])
+      return indexed(source, in: slot, if: !isByKey && inputs.allSatisfy(\.dependencies.isEmpty))
     case .fullJoin(let left, let right, let condition):
       return .fullJoin(
         node(.join(left, right, isOuter: true, condition), [], [], pending: pending),
         node(.join(right, left, isOuter: true, condition), [], [], pending: pending))
     case .join(var left, var right, let isOuter, let condition):
       let all = (condition?.equalities ?? []) + equalities
+      let allBounds: [ColumnBound] = (condition?.bounds ?? []) + bounds
       let ranks = [left, right].map {
         $0.slots.map { lookupRank(of: $0, all, pending: pending) }.max() ?? 0
       }
@@ -100,10 +117,45 @@ extension Binder {
       // of that join itself may skip rows of its right side.
       let ownKeys: [JoinKey] = (condition?.joinKeys ?? []) + (isOuter ? [] : keys)
       return .join(
-        node(left, isOuter ? equalities : all, isOuter ? keys : ownKeys, pending: pending),
-        node(right, all, ownKeys, pending: pending.filter { !left.slots.contains($0) }), condition,
+        node(
+          left, isOuter ? equalities : all, isOuter ? keys : ownKeys, pending: pending,
+          bounds: isOuter ? bounds : allBounds),
+        node(
+          right, all, ownKeys, pending: pending.filter { !left.slots.contains($0) },
+          bounds: allBounds), condition,
         padding: isOuter ? widths : nil)
     }
+  }
+
+  /// Chooses the index that narrows a table's rows best. Returns the equalities to look up, and the
+  /// search on the index's next column.
+  private static func path(
+    into table: TableModel, _ equalities: [Equality], _ bounds: [ColumnBound], ordering: [String]
+  ) -> ([Equality], RangeSearch?) {
+    let sorted: Int? = ordering.compactMap { name in table.columns.firstIndex { $0.name == name } }
+      .first { column in !equalities.contains { $0.column == column && $0.isSingle } }
+    var best: (rank: Int, prefix: [Equality], range: RangeSearch?) = (0, [], nil)
+    for index in table.uniques.compactMap(\.lookup.plainColumns) + table.indexes {
+      let prefix: [Equality] = index.map { column in equalities.first { $0.column == column } }
+        .prefix { $0 != nil }.compactMap(\.self)
+      let range: RangeSearch? = index.dropFirst(prefix.count).first.flatMap { column in
+        let own: [ColumnBound] = bounds.filter { $0.limit.column == column }
+        let canSlice: Bool = column == sorted && (table.columns[column].isNotNull || !own.isEmpty)
+        guard table.columns[column].type.hasStoredOrder, canSlice || !own.isEmpty else {
+          return nil
+        }
+        return RangeSearch(column: column, bounds: own, canSlice: canSlice)
+      }
+      let rank: Int =
+        4 * prefix.count + (range.map { min(2, $0.bounds.count) + ($0.canSlice ? 1 : 0) } ?? 0)
+      if rank > best.rank { best = (rank, prefix, range) }
+    }
+    var used: [Equality] = best.prefix
+    for other in equalities
+    where used.count < 2 && !used.contains(where: { $0.column == other.column }) {
+      used.append(other)
+    }
+    return (used, best.range)
   }
 
   /// How well some equalities narrow the rows of a source: 0 not at all, 2 by the start of a key or of a foreign key, and else 1.

@@ -14,7 +14,9 @@ extension Binder {
   func select(_ syntax: Syntax.Select, _ query: Syntax.Query, isLazy: Bool) throws -> BoundQuery {
     let input = try syntax.from.map(from)
     let earlierCalls: Int = volatileCalls
-    var scan = try scan(input, where: syntax.condition)
+    let ordering: [String] =
+      query.limit == nil ? [] : query.order.compactMap(\.expression.columnName)
+    var scan = try scan(input, where: syntax.condition, orderedBy: ordering)
     let hasVolatileCondition: Bool = volatileCalls > earlierCalls
     var outputs = try outputs(syntax.items)
     let names = outputs.map(\.name)
@@ -75,6 +77,20 @@ extension Binder {
         try $0.map { try bind($0, as: .bigint, in: .assignment) }
       }
     }
+    let fixed: [Equality] =
+      scan.condition?.equalities.filter {
+        $0.isSingle && !$0.dependencies.contains(where: scan.slots.contains)
+      } ?? []
+    let firstVarying: Int? = order.firstIndex { position in
+      !fixed.contains { own in columns[position].column.map { $0 == (own.slot, own.column) } == true
+      }
+    }
+    let isPlain: Bool =
+      !isGrouped && distinct == nil && grouping.windows.isEmpty && !columns.contains(where: \.isSet)
+      && !hasVolatileCondition
+    let slicedOrder: SortOrder? = firstVarying.flatMap {
+      isPlain && scan.canSlice(by: columns[order[$0]].column) ? SortOrder(query.order[$0]) : nil
+    }
     let plan = SelectPlan(
       scan: scan, slots: scan.slots + [grouping.aggregateSlot, grouping.windowSlot],
       groups: isGrouped ? groups : nil,
@@ -82,7 +98,7 @@ extension Binder {
       visible: names.count,
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
       skip: limits[0], limit: limits[1], isLazy: isLazy, locking: locking,
-      scansLazily: hasVolatileCondition || scan.root?.isLazy == true)
+      scansLazily: hasVolatileCondition || scan.root?.isLazy == true, slicedOrder: slicedOrder)
     var bound = BoundQuery(
       fields: zip(names, columns).map { SQLType.Field($0, $1.type) }, run: plan.run)
     if plan.scansLazily || locking != nil || volatileCalls > earlierCalls {

@@ -27,6 +27,7 @@ struct BoundExpression: Sendable {
   var isSet = false
   /// Equalities that hold whenever it is true.
   var equalities: [Equality] = []
+  var bounds: [ColumnBound] = []
   var joinKeys: [JoinKey] = []
   /// Set for `IN (query)` and `EXISTS`.
   var match: Match?
@@ -60,6 +61,8 @@ struct Equality: Sendable {
   let triggerField: ColumnPlace?
   /// Whether its values are other than constants, columns, arguments and fields of a trigger's row.
   let isComputed: Bool
+  /// Whether it is `column = value`.
+  var isSingle: Bool = false
   let values: @Sendable (Frame) throws -> [SQLValue]
 
   /// Returns nil unless the expression is a column that a store can search.

@@ -14,14 +14,15 @@ package struct PreparedQuery: Sendable {
 
   package var fields: [SQLType.Field] { statement.query.fields }
 
-  package init(_ source: [UInt8], _ schema: DatabaseSchema) throws {
+  package init(_ source: [UInt8], parameters: [SQLType.Field] = [], _ schema: DatabaseSchema) throws
+  {
     var parser = SQLParser(source)
     let first = try parser.next()?.kind
     if case .unparsed(let failure)? = first { throw failure }
     guard case .query(let query)? = first, try parser.next() == nil else {
       throw SQLFailure("expected one query", at: 0)
     }
-    let binder = Binder(schema)
+    let binder = Binder(schema, parameters: parameters)
     statement = try binder.statement(query)
     guard binder.usage.isReadOnly else {
       throw SQLFailure("the query must not write", at: query.offset)
@@ -31,12 +32,15 @@ package struct PreparedQuery: Sendable {
   }
 
   /// Returns its rows. With `observes`, the session's store is told which rows the first of them depends on.
-  package func run(in session: SQLSession, observes: Bool = true) throws -> [[SQLValue]] {
+  package func run(_ arguments: [SQLValue] = [], in session: SQLSession, observes: Bool = true)
+    throws -> [[SQLValue]]
+  {
     if let failure = statement.planFailure { throw failure }
     session.stepsLeft = Self.mostSteps
     session.loneQuery = observes ? .observed : .unobserved
     defer { session.loneQuery = nil }
     let frame = Frame(session, slots: slots)
+    frame.variables = arguments
     let rows = try statement.query.run(frame)
     session.storage?.forgetReads()
     if observes { frame.observing(Array(rows.prefix(1))) }

@@ -14,6 +14,12 @@ package protocol SQLStorage: AnyObject {
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue],
     _ body: ([SQLValue]) throws -> Void
   ) throws
+  /// Returns about the value that the column of a lookup's range has after some of its rows. It must
+  /// be nil unless more rows than that are in the range, and may always be nil.
+  func value(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], skipping count: Int,
+    isDescending: Bool
+  ) throws -> SQLValue?
   /// Notes that the transaction's result depends on a row, or on its absence.
   func noteRead(of table: Int, key: [SQLValue])
   func forgetReads()
@@ -26,6 +32,11 @@ package protocol SQLStorage: AnyObject {
 }
 
 extension SQLStorage {
+  package func value(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], skipping count: Int,
+    isDescending: Bool
+  ) throws -> SQLValue? { nil }
+
   package func eachRow(
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue],
     _ body: ([SQLValue]) throws -> Void

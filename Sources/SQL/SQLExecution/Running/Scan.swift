@@ -7,7 +7,8 @@ struct Scan: Sendable {
   indirect enum Node: Sendable {
     /// Each term of the lookup has one equality. `report` tells the session's observer of the search.
     case table(
-      Int, slot: Int, RowLookup, [Equality], isByKey: Bool, report: @Sendable (Frame) throws -> Void
+      Int, slot: Int, RowLookup, [Equality], RangeSearch?, isByKey: Bool,
+      report: @Sendable (Frame) throws -> Void
     )
     case query(BoundQuery, slot: Int, Reuse)
     /// The rows of a table or a query are read once, and the keys find those that join with the
@@ -44,7 +45,7 @@ struct Scan: Sendable {
   enum Reuse: Sendable { case never, withinScan, withinStatement }
 
   /// Nil without FROM.
-  let root: Node?
+  var root: Node?
   let condition: BoundExpression?
   let slots: [Int]
   /// See `Node.transientSlots`.
@@ -85,6 +86,7 @@ struct Scan: Sendable {
       _ = try body()
       return
     }
+    if frame.session.loneQuery != nil, condition?.constant?.isTrue == false { return }
     for slot in transientSlots { (frame.cache[slot], frame.positions[slot]) = (nil, nil) }
     do {
       try Self.each(root, frame, locking: lockedSlots, isLazy: isLazy) {
@@ -158,15 +160,19 @@ struct Scan: Sendable {
       for row in try rows(of: source, in: slot, index: index, matching: keys, frame) {
         try visit(row, in: slot)
       }
-    case .table(let table, let slot, let lookup, let equalities, let isByKey, let report):
+    case .table(let table, let slot, let lookup, let equalities, let range, let isByKey, let report):
       let (session, snapshot): (SQLSession, Snapshot) = (frame.session, frame.snapshot)
       if session.observeSearch != nil { try report(frame) }
       let isLocked: Bool = session.concurrency != nil && lockedSlots.contains(slot)
+      // A log needs the comparisons with the rows beyond the range too.
+      let narrowed: RowLookup =
+        session.log == nil ? range?.narrowing(lookup, frame) ?? lookup : lookup
       for key in try keys(equalities, frame) {
         if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }
         try session.concurrency?.noteSearch(of: table, matching: lookup, key)
         let earlier: Int = frame.lockableRows
-        try session.eachRow(of: table, matching: lookup, key, snapshot: snapshot) {
+        try session.eachRow(of: table, matching: narrowed, key, snapshot: snapshot) {
+          if let range, range.slice?.contains($0.values[range.column]) == false { return }
           try visit($0, in: slot)
         }
         if isByKey, isLocked, frame.lockableRows == earlier {
@@ -223,7 +229,7 @@ struct Scan: Sendable {
   }
 
   /// Returns every combination of the equalities' values, in ascending order.
-  private static func keys(_ equalities: [Equality], _ frame: Frame) throws -> [[SQLValue]] {
+  static func keys(_ equalities: [Equality], _ frame: Frame) throws -> [[SQLValue]] {
     if equalities.count == 1 {
       let values = try equalities[0].values(frame)
       if values.count == 1 { return values[0].isNull ? [] : [values] }

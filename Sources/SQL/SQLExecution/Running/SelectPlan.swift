@@ -4,7 +4,7 @@ import SQLSyntax
 import SQLTypes
 
 struct SortOrder: Sendable {
-  private let isDescending: Bool
+  let isDescending: Bool
   private let hasNullsFirst: Bool
 
   init(_ syntax: Syntax.Ordering) {
@@ -48,6 +48,10 @@ struct SelectPlan: Sendable {
   let locking: RowLocking?
   /// Whether finding a row has effects, such as taking an advisory lock. The scan then stops with the last row that is fetched.
   let scansLazily: Bool
+  /// The order of the column by which the scan can divide the rows, so that a limit ends it early.
+  let slicedOrder: SortOrder?
+
+  private static let mostSlicedRows: Int = 10_000
 
   @Sendable func run(_ frame: Frame) throws -> [TableRow] {
     var rows: [TableRow] = []
@@ -100,19 +104,27 @@ struct SelectPlan: Sendable {
         return try deliver(state, nil)
       }
     }
+    /// Returns whether more rows are wanted.
+    func deliverSorted(_ states: [State]) throws -> Bool {
+      let (rows, failure) = try sorted(states, late: late, keys: keys, frame)
+      let wantsMore: Bool = try rows.allSatisfy { try deliver($0.state, $0.row) }
+      guard let failure else { return wantsMore }
+      // With an index that gives the order, PostgreSQL never computes the rows after the limit.
+      throw count == .max
+        ? failure
+        : SQLFailure.unsupported("an error in a row that LIMIT leaves out (\(failure.message))")
+    }
+    if let slicedOrder, max(count, skipped) < Self.mostSlicedRows, frame.session.log == nil {
+      return try scan.eachSlice(
+        of: skipped + count + 1, isDescending: slicedOrder.isDescending, frame, deliverSorted)
+    }
     var states = try groups.map { try grouped(by: $0, frame) } ?? scan.states(frame)
     if !windows.isEmpty { try addWindows(to: &states, frame) }
     guard !isStreaming else {
       for state in states where try !deliver(state, nil) { break }
       return
     }
-    let (rows, failure) = try sorted(states, late: late, keys: keys, frame)
-    for (state, row) in rows where try !deliver(state, row) { break }
-    guard let failure else { return }
-    // With an index that gives the order, PostgreSQL never computes the rows after the limit.
-    throw count == .max
-      ? failure
-      : SQLFailure.unsupported("an error in a row that LIMIT leaves out (\(failure.message))")
+    _ = try deliverSorted(states)
   }
 
   /// Returns the distinct rows in their order, and the first error of a column that is not a key.

@@ -124,6 +124,8 @@ package final class TableModel: @unchecked Sendable {
   package internal(set) var unvalidated: Set<String> = []
   /// The first columns of the indexes that are not unique.
   package internal(set) var indexedColumns: [Int] = []
+  /// The leading plain columns of each index that is not unique.
+  package internal(set) var indexes: [[Int]] = []
   package internal(set) var generated: [(column: Int, value: RowExpression)] = []
   package internal(set) var exclusions: [ExclusionModel] = []
   package internal(set) var replicaIdentity: ReplicaIdentityModel = .primaryKey
@@ -220,9 +222,11 @@ package final class RowLookup: Sendable {
   package let columns: [Int]
   /// The columns of the terms. Nil if it has an expression or a condition.
   let plainColumns: [Int]?
+  /// A storage may leave out the rows beyond it.
+  package let range: ValueRange?
 
-  init(terms: [RowExpression], predicate: RowExpression? = nil) {
-    (self.terms, self.predicate) = (terms, predicate)
+  init(terms: [RowExpression], predicate: RowExpression? = nil, range: ValueRange? = nil) {
+    (self.terms, self.predicate, self.range) = (terms, predicate, range)
     columns = terms.flatMap(\.columns) + (predicate?.columns ?? [])
     plainColumns = predicate == nil && terms.allSatisfy { $0.column != nil } ? columns : nil
     identity = terms.map(\.number) + (predicate.map { [.min, $0.number] } ?? [])
@@ -306,7 +310,7 @@ extension SQLType {
 
 extension SQLType.Kind {
   /// Whether a value of this type is also one of the other, without a conversion.
-  func isInterchangeable(with other: SQLType.Kind) -> Bool {
+  package func isInterchangeable(with other: SQLType.Kind) -> Bool {
     self == other || range != nil && other.range != nil
       || [self, other].allSatisfy { $0 == .text || $0 == .varchar }
   }

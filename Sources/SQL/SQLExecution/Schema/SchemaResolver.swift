@@ -135,8 +135,10 @@ extension DatabaseSchema {
     }
     for constraint in source.constraints {
       guard constraint.kind != .index else {
-        let first = constraint.terms.first?.expression.columnName.flatMap(source.column)
-        tables[table].indexedColumns += [first].compactMap(\.self)
+        let terms: [Int?] = constraint.terms.map { $0.expression.columnName.flatMap(source.column) }
+        let leading: [Int] = terms.prefix { $0 != nil }.compactMap(\.self)
+        tables[table].indexedColumns += leading.prefix(1)
+        if !leading.isEmpty { tables[table].indexes.append(leading) }
         if declared.isMigrated(at: constraint.offset) { addEvaluation(of: constraint, to: table) }
         continue
       }

@@ -38,7 +38,10 @@ extension RecordedFindings: CallFindings {
     return { invariant, time in
       let sql: String =
         invariant.subject == .responses ? query(of: invariant, until: time) : invariant.sql
-      let result = try? tables.query(sql, limit: Invariant.mostRows, seed: seed, explains: false)
+      let result =
+        try? invariant.subject == .responses
+        ? tables.query(sql, limit: Invariant.mostRows, seed: seed, explains: false)
+        : tables.result(ofRule: sql, limit: Invariant.mostRows, seed: seed)
       return result.map { ($0.columns, $0.rows, !$0.allTables.isEmpty) }
     }
   }

@@ -20,7 +20,7 @@ extension SQLChecks {
     let isUnmetAtStart =
       initial.map { $0.rows != [["NULL"]] && invariant.check($0.rows).validity == .violated }
       ?? false
-    let whole = (example.work + (initial?.work ?? 0)) / 2
+    let whole = max(example.work, initial?.work ?? 0)
     let cost = 20 + databases[0].tables.repeatedCost(of: invariant.sql, whole: whole)
 
     // The start does not matter to `when: at-end`, unless a search runs too little to reach the goal.
@@ -73,8 +73,7 @@ extension SQLChecks {
   private func test(of invariant: Invariant, startsEmpty: Bool) -> RuleWatch.Test {
     { [seed = recording.seed] tables, _ in
       do throws(SQLError) {
-        let result = try tables.query(
-          invariant.sql, limit: Invariant.mostRows, seed: seed, explains: false)
+        let result = try tables.result(ofRule: invariant.sql, limit: Invariant.mostRows, seed: seed)
         let found =
           startsEmpty && result.rows == [["NULL"]]
           ? (validity: .holds, unknown: nil) : invariant.check(result.rows)
@@ -136,8 +135,11 @@ extension SQLChecks {
       unknown = checks.missingRows
       for (index, database) in checks.databases.enumerated() {
         do {
-          let result = try database.tables.query(
-            sql, limit: Invariant.mostRows, seed: checks.recording.seed)
+          let (limit, seed): (Int, UInt64) = (Invariant.mostRows, checks.recording.seed)
+          let result: FinalTables.QueryResult =
+            try invariant.subject == .tables
+            ? database.tables.result(ofRule: sql, limit: limit, seed: seed)
+            : database.tables.query(sql, limit: limit, seed: seed, explains: false)
           results.append((index, result))
           unknown = unknown ?? invariant.check(result.rows).unknown
         } catch { unknown = error.message }
@@ -171,7 +173,10 @@ extension SQLChecks {
   private func rowsAnomaly(
     _ invariant: Invariant, _ offence: FinalResults.Entry, _ conclusion: String
   ) -> Anomaly {
-    let result = offence.result
+    let result: FinalTables.QueryResult =
+      (try? databases[offence.database].tables.query(
+        invariant.sql, limit: Invariant.mostRows, seed: recording.seed))
+      ?? offence.result
     let discarded = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
     let keys = result.keys.isEmpty ? discarded.map { [$0.key] } ?? [] : result.keys
     return evidence.anomaly("invariant", rows: keys, conclusion) { shown in

@@ -82,8 +82,7 @@ struct TableReader: DataReader {
     let answers: [FinalTables.QueryResult?] = invariants.map { invariant in
       invariant.subject == .responses
         ? nil
-        : try? tables.query(
-          invariant.sql, limit: Invariant.mostRows, seed: recording.seed, explains: false)
+        : try? tables.result(ofRule: invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
     }
     resultColumns = zip(answers, resultColumns).map { $0?.columns ?? $1 }
     let results: [[[String]]?] = answers.map { $0?.rows }

@@ -115,7 +115,9 @@ extension Scenario {
         problems.report(route.transactionMark, "homes: " + error)
         continue
       }
-      guard !known.contains(route.parameter) else { continue }
+      guard !known.contains(route.parameter), homes?.isRegion(route.parameter) != true else {
+        continue
+      }
       let error: String =
         known.isEmpty
         ? "\(route.transaction) has no parameter; add its key to params"

@@ -8,8 +8,7 @@ import Simulation
 extension SQLWorkload {
   /// Reports the queries that cannot run, and notes the warnings. `entries` has the setting of each invariant.
   mutating func prepare(_ invariants: [Invariant], at entries: [Setting], _ problems: Problems) {
-    guard let database, let first = invariants.first else { return }
-    var opened: FinalTables?
+    guard let database else { return }
     for (invariant, entry) in zip(invariants, entries) where !invariant.sql.isEmpty {
       let source = SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark)
       var sql = invariant.sql
@@ -22,18 +21,9 @@ extension SQLWorkload {
         }
         sql = responses.sql(with: [])
       }
-      let known: FinalTables.QueryResult? = shared?.results.value(for: [sql])
-      do { if known == nil, opened == nil { opened = try FinalTables(database) } } catch {
-        return problems.report(
-          first.mark, "invariants: the initial rows cannot be queried: \(error)")
-      }
       do throws(SQLError) {
-        var result: FinalTables.QueryResult? = known
-        if result == nil { result = try opened?.query(sql, limit: Invariant.mostRows) }
-        if let result {
-          shared?.results.store(result, for: [sql])
-          initialResults.append((invariant.name, result))
-        }
+        initialResults.append(
+          (invariant.name, try database.initialResult(of: sql, limit: Invariant.mostRows)))
       } catch {
         let last: UserDatabase? = changesSchema ? schemas.map { $0[$0.count - 1] } : nil
         if (try? last.map(FinalTables.init)?.query(sql, limit: 1)) != nil { continue }

@@ -31,6 +31,7 @@ final class GroupSearch {
   private static let surveyShare: Double = 0.08
   private static let probeShare: Double = 0.3
   private static let pairsShare: Double = 0.15
+  private static let chanceShare: Double = 0.8
   private static let sweepShare: Double = 1
   /// The most examples around which further values are chosen.
   private static let mostAnchors: Int = 8
@@ -165,6 +166,12 @@ final class GroupSearch {
       {
         races.search(all, under: concurrency, until: limit(share))
       }
+    }
+    for concurrency in concurrencies
+    where group.contains(where: \.drawsRows) && !findings.rules.isEmpty {
+      races.searchDrawnRows(
+        under: concurrency,
+        limits: (limit(Self.chanceShare), limit(Self.chanceShare + Self.pairsShare)))
     }
     let examples: [Attempt] = runner.reach.examples(of: group).filter { $0.move != nil }
     for example in examples {

@@ -95,7 +95,8 @@ extension SQLWorkload {
       kept.formUnion(parents)
     }
     guard 2 * kept.reduce(0, { $0 + database.rows[$1].count }) < initialRowCount,
-      let smaller = try? UserDatabase(database, rowsOf: kept)
+      let smaller = try? database.reductions.value(
+        for: ["\(kept.sorted())"], computing: { try UserDatabase(database, rowsOf: kept) })
     else { return self }
     var workload: SQLWorkload = self
     workload.database = smaller

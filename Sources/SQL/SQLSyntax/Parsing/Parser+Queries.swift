@@ -86,7 +86,9 @@ extension SQLParser {
     }
     if keyword != "from" { select.items = try items() }
     try into()
+    let from: Int = offset
     if accept("from") { select.from = try sources() }
+    select.fromRange = from..<max(from, offset)
     if accept("where") { select.condition = try expression() }
     if accept("group", "by") {
       try refuse("rollup", "cube", "grouping")
@@ -94,6 +96,7 @@ extension SQLParser {
     }
     if accept("having") { select.having = try expression() }
     try refuse("window", as: "a named window")
+    select.range = start..<max(start, offset)
     return Syntax.Query(body: .select(select), offset: start)
   }
 

@@ -168,6 +168,9 @@ package enum Syntax {
     package var condition: Expression?
     package var groups: [Expression] = []
     package var having: Expression?
+    /// Its bytes up to `ORDER BY`, and those from `FROM` up to `WHERE`. Both are empty if the parser has added it.
+    package var range: Range<Int> = 0..<0
+    package var fromRange: Range<Int> = 0..<0
   }
 
   package indirect enum Source: Sendable {

@@ -21,8 +21,14 @@ extension Run {
       ? context.clients : measures.strandedClients
     context.service = service
     if isSimulated, sql?.levels.isEmpty == true {
+      let load: Setting? = origin.first?.source["workload"]
+      let canOverlap: Bool =
+        origin.first?.strategy.strategy.sqlEngineOptions?.interleavesTransactions == true
+        && load?["dialect"]?.scalarText == "postgresql"
+      let delay: String =
+        load?["statement-delay"]?.seconds ?? 0 > 0 ? ", and leaves out statement-delay" : ""
       context.assumptions = [
-        "A region runs each transaction in one step, unless workload.isolation is set."
+        "A region runs each transaction in one step\(delay)\(canOverlap ? ", unless workload.isolation is set" : "")."
       ]
     }
     if measures.emulatesCounters {

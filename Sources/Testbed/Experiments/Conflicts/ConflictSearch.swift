@@ -29,9 +29,7 @@ public struct ConflictSearch: Sendable {
     package let needsFault: Bool
     /// What the check found.
     public let message: String
-    /// The seed of the run that shows it.
-    package let seed: UInt64
-    /// The `duration`, `faults` and `script` that show it, and any `seed` and `homes` that they need.
+    /// The `duration`, `faults` and `script` that show it, and any `homes` that they need.
     package let script: Setting
     /// The overrides with which `run` shows it.
     package let overrides: [String]
@@ -62,6 +60,8 @@ public struct ConflictSearch: Sendable {
   package let coverage: SearchCoverage
   /// The number of simulated runs.
   package let runs: Int
+  /// A simple call in memory counts 10.
+  package let work: Int
   package let complaints: [String]
   package let isInterrupted: Bool
   /// The entries of `expect:` that it was asked for and cannot test, such as limits on metrics.
@@ -113,9 +113,11 @@ public struct ConflictSearch: Sendable {
   }
 
   /// Runs the search.
+  ///
+  /// - Parameter onWork: Is told now and then how much work the search has done.
   package init(
     _ scenario: Scenario, for purpose: Purpose = .rules,
-    isInterrupted: @escaping () -> Bool = { false }
+    onWork: @escaping (Int) -> Void = { _ in }, isInterrupted: @escaping () -> Bool = { false }
   ) throws(Refusal) {
     self.scenario = scenario
     var (expected, stopsAtFirstConflict, mostWork): ([String], Bool, Int) = ([], false, .max)
@@ -155,7 +157,11 @@ public struct ConflictSearch: Sendable {
     untested = expected.filter { !all.contains($0) }
     let judge: TrialReplays = TrialReplays(
       scenario, base: base, overrides: overrides, checks: all,
-      stopsAtFirstConflict: stopsAtFirstConflict, mostWork: mostWork, isInterrupted: isInterrupted)
+      stopsAtFirstConflict: stopsAtFirstConflict, mostWork: mostWork
+    ) {
+      onWork($0)
+      return isInterrupted()
+    }
     script?.search(for: all, judge: judge)
     var coverage: SearchCoverage =
       script == nil ? workload.searchStates(of: base, for: all, judge: judge) : SearchCoverage()
@@ -167,14 +173,14 @@ public struct ConflictSearch: Sendable {
     }
     pairs = judge.conflicts.filter { [goals = coverage.goals] in !goals.contains($0.check) }
     (self.coverage, runs, complaints) = (coverage, judge.runs, judge.complaints)
-    self.isInterrupted = isInterrupted()
+    (self.isInterrupted, work) = (isInterrupted(), judge.allWork)
   }
 
   /// Replaces the scenario of each conflict, which has no script at first, by its counterexample.
   package mutating func readCounterexamples() throws(ScenarioError) {
     for index in pairs.indices {
       pairs[index].scenario = try scenario.changed(by: pairs[index].overrides)
-      pairs[index].scenario.seed = pairs[index].seed
+      pairs[index].scenario.seed = scenario.seed
     }
   }
 

@@ -28,7 +28,7 @@ struct TrialEvidence {
     earlier = effects(trial.steps.filter { $0.phase == .before })
     later = effects(trial.steps.filter { $0.phase != .before })
     unseen = effects(trial.steps.filter { $0.side != nil }.distinct(by: \.side))
-    isPredictable = !trial.steps.contains { $0.usesChance || $0.usesClock }
+    isPredictable = !trial.steps.contains { $0.usesClock }
   }
 
   /// What kept the calls from breaking a rule. Nil if the replays have not repeated them.

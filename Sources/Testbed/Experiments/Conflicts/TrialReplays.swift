@@ -22,8 +22,6 @@ final class TrialReplays: TrialJudge {
   /// The rows that a run may process to check one rule before the end. The merge of the sides is
   /// mostly the final state.
   private static let stateBudget: Int = 4_000
-  /// The most seeds for a trial whose calls depend on random numbers, and for all such trials.
-  private static let mostSeeds: (each: Int, all: Int) = (100, 400)
   /// The work of starting and checking a run, in the units of the search in memory.
   private static let workOfRun: Int = 700
 
@@ -42,20 +40,23 @@ final class TrialReplays: TrialJudge {
   private var homes: Setting?
   private let checks: [String]
   private let stopsAtFirstConflict: Bool
-  private let isInterrupted: () -> Bool
+  /// It gets the work so far.
+  private let isInterrupted: (Int) -> Bool
   private var scheduler: TrialScheduler
   /// Whether a probe has had every schedule. Later probes have only the simplest ones.
   private var hasProbedFaults: Bool = false
   private var hasFoundWriter: Bool = false
-  private var seeds: Int = 0
   private var work: Int = 0
+  /// The work in memory, when the search last asked whether it is over.
+  private var workInMemory: Int = 0
+  var allWork: Int { work + workInMemory }
   private var evidence: TrialEvidence?
 
   private var base: Scenario { scheduler.base }
 
   init(
     _ scenario: Scenario, base: Scenario, overrides: [String], checks: [String],
-    stopsAtFirstConflict: Bool, mostWork: Int, isInterrupted: @escaping () -> Bool
+    stopsAtFirstConflict: Bool, mostWork: Int, isInterrupted: @escaping (Int) -> Bool
   ) {
     (plain, self.checks, self.mostWork) = ((base, overrides), checks, mostWork)
     (self.stopsAtFirstConflict, self.isInterrupted) = (stopsAtFirstConflict, isInterrupted)
@@ -63,7 +64,9 @@ final class TrialReplays: TrialJudge {
   }
 
   func isOver(after work: Int) -> Bool {
-    stopsAtFirstConflict && !conflicts.isEmpty || self.work + work > mostWork || isInterrupted()
+    workInMemory = max(workInMemory, work)
+    return stopsAtFirstConflict && !conflicts.isEmpty || allWork > mostWork
+      || isInterrupted(allWork)
   }
 
   func replay(_ trial: ConflictTrial, predicted: [String]) -> TrialResult {
@@ -75,30 +78,15 @@ final class TrialReplays: TrialJudge {
     run(trial, in: schedules, shifting: true, predicted, &result.broken)
     // Without sides, the stored times alone can break a rule.
     let usesClock: Bool = trial.sides.isEmpty || trial.steps.contains(where: \.usesClock)
-    let usesChance: Bool = trial.steps.contains(where: \.usesChance)
     var isOpen: Bool { !result.broken.isSuperset(of: predicted) && !isOver(after: 0) }
     let simplest: [TrialSchedule] =
       trial.sides.isEmpty
       ? [scheduler.serialSchedule(in: scheduler.regions[0])] : Array(schedules.prefix(3))
-    func varied(_ change: (inout TrialSchedule) -> Void) -> [TrialSchedule] {
-      simplest.map { schedule in
-        var own: TrialSchedule = schedule
-        change(&own)
-        return own
-      }
-    }
     for pace in scheduler.paces
     where usesClock && isOpen && (trial.sides.isEmpty || evidence?.ranAsPredicted == false) {
-      run(
-        trial, in: varied { $0.pace = pace }, shifting: trial.kind == .overlap, predicted,
-        &result.broken)
-    }
-    for number in 1...Self.mostSeeds.each
-    where usesChance && isOpen && evidence?.ranAsPredicted == false && seeds < Self.mostSeeds.all {
-      seeds += 1
-      run(
-        trial, in: varied { $0.seed = base.seed &+ UInt64(number) }, shifting: false, predicted,
-        &result.broken)
+      var paced: [TrialSchedule] = simplest
+      for index in paced.indices { paced[index].pace = pace }
+      run(trial, in: paced, shifting: trial.kind == .overlap, predicted, &result.broken)
     }
     (result.ranAsPredicted, result.prevention) = (
       evidence?.ranAsPredicted == true, evidence?.prevention
@@ -226,14 +214,13 @@ final class TrialReplays: TrialJudge {
     let tree: Setting = settings(scheduler.timetable(of: trial, schedule))
     let names: [String] = (homes == nil ? [] : ["homes"]) + ["duration", "faults", "script"]
     let entries: [Setting.Entry] =
-      (schedule.seed.map { [Setting.Entry(name: "seed", value: .word("\($0)"))] } ?? [])
-      + names.compactMap { name in tree[name].map { Setting.Entry(name: name, value: $0) } }
+      names.compactMap { name in tree[name].map { Setting.Entry(name: name, value: $0) } }
     let replaced: [String] = entries.map { "\($0.name)=null" }
     conflicts.append(
       ConflictSearch.Conflict(
         check: check, transactions: trial.transactions, scenario: plain.base,
         isConcurrent: trial.isConcurrent, needsFault: schedule.partition != nil,
-        message: outcome.broken[check] ?? "", seed: schedule.seed ?? base.seed,
+        message: outcome.broken[check] ?? "",
         script: Setting(.map(entries)),
         overrides: plain.overrides.filter { !replaced.contains($0) }
           + entries.map { "\($0.name)=\($0.value.flow)" }))
@@ -272,9 +259,9 @@ final class TrialReplays: TrialJudge {
     runs += 1
     do {
       let timetable: TrialScheduler.Timetable = scheduler.timetable(of: trial, schedule)
-      let run: Run = try Runner.run(scenario(timetable), seed: schedule.seed ?? base.seed, options)
+      let run: Run = try Runner.run(scenario(timetable), seed: base.seed, options)
         .run
-      work += Self.workOfRun + run.events / 2 + (base.tableWorkload?.initialRowCount ?? 0)
+      work += Self.workOfRun + run.events / 2 + (base.tableWorkload?.workOfLoading ?? 0)
       if isEvidence { evidence?.add(run) }
       for check in run.checks
       where (check.isRule || checks.contains(check.name)) && !trial.unjudged.contains(check.name) {

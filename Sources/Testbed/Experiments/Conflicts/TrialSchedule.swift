@@ -31,8 +31,6 @@ struct TrialSchedule {
   var offset: Duration = .zero
   /// The time between two calls, if they must follow each other closely, as within a short lease.
   var pace: Duration?
-  /// Replaces the scenario's seed, so that calls get other random numbers.
-  var seed: UInt64?
 }
 
 /// Makes the schedules and the scripts of one scenario's trials.

@@ -22,20 +22,28 @@ final class FixAttempts {
     lazy var allConflicts: Search = search(stopsAtFirstConflict: false)
     /// A search that ran to its end without a conflict. It answers both questions.
     private var completeSearch: Search?
+    private let budget: FixBudget
     private let isInterrupted: @Sendable () -> Bool
 
     init(
-      _ scenario: Scenario, _ run: Run, design: String?,
+      _ scenario: Scenario, _ run: Run, design: String?, _ budget: FixBudget,
       _ isInterrupted: @escaping @Sendable () -> Bool
     ) {
       (self.scenario, self.run, self.design) = (scenario, run, design)
-      self.isInterrupted = isInterrupted
+      (self.budget, self.isInterrupted) = (budget, isInterrupted)
     }
 
     private func search(stopsAtFirstConflict: Bool) -> Search {
       if let completeSearch { return completeSearch }
       let search: Search = FixAttempts.search(
-        scenario, stopsAtFirstConflict: stopsAtFirstConflict, isCancelled: isInterrupted)
+        scenario, stopsAtFirstConflict: stopsAtFirstConflict, onWork: budget.expect,
+        isCancelled: isInterrupted)
+      return adopt(search)
+    }
+
+    /// Pays for a search of this design.
+    func adopt(_ search: Search) -> Search {
+      if case .success(let found) = search { budget.spend(found.work) }
       if case .success(let found) = search, found.pairs.isEmpty, found.goals.isEmpty {
         completeSearch = search
       }
@@ -65,6 +73,7 @@ final class FixAttempts {
   private let designs: [Scenario]
 
   private let threads: Int
+  let budget: FixBudget
   private let isInterrupted: @Sendable () -> Bool
   /// The changed forms of the design that is being fixed, by their changes.
   private var changed: [[String]: Changed] = [:]
@@ -72,16 +81,16 @@ final class FixAttempts {
   private(set) var failures: [Rejection] = []
 
   init(
-    _ designs: [(scenario: Scenario, run: Run)], threads: Int,
+    _ designs: [(scenario: Scenario, run: Run)], threads: Int, _ budget: FixBudget,
     isInterrupted: @escaping @Sendable () -> Bool
   ) {
-    (self.threads, self.isInterrupted) = (threads, isInterrupted)
+    (self.threads, self.budget, self.isInterrupted) = (threads, budget, isInterrupted)
     self.designs = designs.map(\.scenario)
     for (scenario, run) in designs.reversed() {
       var seeded: Scenario = scenario
       seeded.seed = run.seed
       attempts[Self.identity(of: scenario)] = Attempt(
-        seeded, run, design: scenario.variant, isInterrupted)
+        seeded, run, design: scenario.variant, budget, isInterrupted)
     }
   }
 
@@ -96,7 +105,10 @@ final class FixAttempts {
   }
 
   /// Must be called before the first question about each design.
-  func startDesign() { (changed, failures) = ([:], []) }
+  func startDesign() {
+    (changed, failures) = ([:], [])
+    budget.startDesign()
+  }
 
   /// Records a failed derivation, run or search, and returns it.
   @discardableResult func record(_ failure: any Error, of changes: [String]) -> Rejection {
@@ -129,11 +141,13 @@ final class FixAttempts {
   }
 
   private static func search(
-    _ scenario: Scenario, stopsAtFirstConflict: Bool, isCancelled: @escaping @Sendable () -> Bool
+    _ scenario: Scenario, stopsAtFirstConflict: Bool, onWork: @escaping (Int) -> Void = { _ in },
+    isCancelled: @escaping @Sendable () -> Bool
   ) -> Search {
     Result { () throws(ConflictSearch.Refusal) in
       try ConflictSearch(
-        scenario, for: stopsAtFirstConflict ? .firstConflict : .rules, isInterrupted: isCancelled)
+        scenario, for: stopsAtFirstConflict ? .firstConflict : .rules, onWork: onWork,
+        isInterrupted: isCancelled)
     }
   }
 
@@ -144,9 +158,10 @@ final class FixAttempts {
       guard !isInterrupted() else { throw CancellationError() }
       let design: Changed = try design(changes, in: scenario, seed: seed).get()
       if let known = attempts[design.identity] { return .success(known) }
+      guard budget.allows(changes) else { return .failure(Rejection([], FixBudget.exhaustion)) }
       let run: Run = try design.early?.run ?? Self.run(design.scenario, isCancelled: isInterrupted)
-      let attempt = Attempt(design.scenario, run, design: nil, isInterrupted)
-      if let search = design.early?.firstConflict { attempt.firstConflict = search }
+      let attempt = Attempt(design.scenario, run, design: nil, budget, isInterrupted)
+      if let search = design.early?.firstConflict { attempt.firstConflict = attempt.adopt(search) }
       attempts[design.identity] = attempt
       return .success(attempt)
     } catch { return .failure(record(error, of: changes)) }
@@ -169,7 +184,7 @@ final class FixAttempts {
   func runAhead(
     _ candidates: @autoclosure () -> [[String]], for scenario: Scenario, after harmed: Run
   ) {
-    guard threads > 1 else { return }
+    guard threads > 1, budget.allowsParallelWork else { return }
     var untested: [(changes: [String], scenario: Scenario)] = []
     for changes in candidates().distinct {
       if !changes.isEmpty,

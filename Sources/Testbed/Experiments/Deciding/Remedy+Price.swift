@@ -16,6 +16,11 @@ extension Remedy {
     if rules?.design == nil {
       do {
         remedy.run = try Runner.run(scenario.changed(by: changes), seed: run.seed, options).run
+        if needsHomes, writingRegion == nil {
+          remedy.localRun = try Runner.run(
+            scenario.changed(by: changes + ["homes.local=1"]), seed: run.seed, options
+          ).run
+        }
       } catch { failures.append(FixSearch.Rejection(changes, failure: error)) }
     }
     remedy.alternatives = alternatives.map { $0.priced(in: scenario, &failures) }

@@ -15,10 +15,21 @@ package struct Remedy: Sendable {
   package internal(set) var run: Run
   /// Nil for the fix of lost writes.
   package internal(set) var rules: Rules?
-  /// A further fix that needs a change in the application: homes, if they hold too.
+  /// Further fixes: homes, which need a change in the application, or one that needs another product.
   package internal(set) var alternatives: [Remedy] = []
   /// The settings that the changes remove, because they need the old strategy.
   package internal(set) var removals: [StrategyReplacement.Removal] = []
+  /// With homes, the same run if every call came from the home of its key.
+  package internal(set) var localRun: Run?
+  /// The region to which the application must send some transactions, whatever their keys.
+  package internal(set) var writingRegion: String?
+  /// The product of the design's preset, if that does not offer these changes.
+  package internal(set) var replacedProduct: String?
+
+  /// Whether the application must run a transaction again after a serialization failure.
+  package var needsRetries: Bool {
+    changes.contains { $0.hasPrefix("workload.isolation=") && !$0.hasSuffix("=serial") }
+  }
 
   /// Whether the application must send each call to the home of its key.
   package var needsHomes: Bool { changes.contains { $0.hasPrefix("homes=") } }

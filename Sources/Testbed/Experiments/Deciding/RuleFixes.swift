@@ -2,7 +2,8 @@
 // coordination that they add: merge rules need none, an isolation level stays in one region,
 // coordination slows some transactions, and consensus slows all. Nothing can be taken from a fix.
 //
-// Those fixes need no change in the application. Homes do, so they come second.
+// Those fixes need no change in the application. Homes do, so they come second. Under a preset, the
+// changes that its product offers come before all others.
 
 import Analysis
 import Checking
@@ -26,6 +27,8 @@ struct RuleFixes {
     var counters: [String] = []
     var coordinated: [String] = []
     var homes: [(transaction: String, parameter: String)] = []
+    /// The region that `homes` names in place of parameters.
+    var writingRegion: String?
 
     /// The plans that lack one of its parts, the most costly part first.
     var smaller: [Plan] {
@@ -43,8 +46,8 @@ struct RuleFixes {
 
   /// The most choices of parameters that are tried for homes.
   private static let mostHomes: Int = 6
-  /// Loading a row takes about as long as this many events of a run.
-  private static let eventsPerRow: Int = 10
+  /// How often a transaction starts again under a stricter level, unless the scenario says.
+  private static let retries: Int = 5
 
   private let scenario: Scenario
   private let workload: any TableWorkload
@@ -68,16 +71,20 @@ struct RuleFixes {
       return FixSearch(
         obstacle: Rejection([], "the search for a fix needs a workload with kind: sql"))
     }
-    let rows: Int = workload.withoutUnreadRows(scenario.invariants).initialRowCount
-    guard run.events + eventsPerRow * rows <= Remedy.mostEvents else {
-      let advice: String = "use a shorter duration, less load or fewer rows"
+    guard run.events <= Remedy.mostEvents else {
+      let advice: String = "use a shorter duration or less load"
       return FixSearch(
         obstacle: Rejection([], "the run is too large to repeat for each change; \(advice)"))
     }
     attempts.startDesign()
+    attempts.budget.workOfRun = FixBudget.work(of: run, workload)
     switch RuleFixes(scenario, workload, after: run, attempts).fix() {
     case .success(let remedy): return FixSearch(remedy: remedy, failures: attempts.failures)
-    case .failure(let last): return FixSearch(obstacle: last, failures: attempts.failures)
+    case .failure(let last):
+      let obstacle: Rejection =
+        attempts.budget.isExhausted ? Rejection([], FixBudget.exhaustion) : last
+      return FixSearch(
+        obstacle: obstacle, failures: attempts.failures, tried: attempts.budget.tried)
     }
   }
 
@@ -151,6 +158,11 @@ struct RuleFixes {
         for: .addUp(columns: (keepsStrategy ? statedCounters : []) + plan.counters), in: plan)
     }
     changes += base.dropFirst() + plan.options
+    let hasRetries: Bool =
+      scenario.source["workload"]?["transaction-retries"]?.scalarText ?? "0" != "0"
+    if !hasRetries, plan.options.contains(where: { $0.contains(".isolation=") }) {
+      changes.append("workload.transaction-retries=\(Self.retries)")
+    }
     if !plan.coordinated.isEmpty {
       changes += change(
         for: .coordinate(transactions: (stated + plan.coordinated).distinct), in: plan)
@@ -159,13 +171,15 @@ struct RuleFixes {
     let by: Setting = plan.homes.reduce(Setting(.map([]))) {
       $0.with($1.transaction, .word($1.parameter))
     }
-    return changes + ["homes={by: \(by.flow), local: 1}"]
+    return changes + ["homes={by: \(by.flow)}"]
   }
 
   private func test(_ plan: Plan) -> Result<Remedy, Rejection> {
     attempts.remedy(changes(of: plan), for: scenario, after: harmed).map { found in
       var remedy: Remedy = found
       remedy.removals = plan.replacement?.removals ?? []
+      remedy.writingRegion = plan.writingRegion
+      remedy.replacedProduct = isOffered(plan) ? nil : scenario.presetUse?.preset.product
       return remedy
     }
   }
@@ -198,17 +212,33 @@ struct RuleFixes {
     attempts.culprits(changes(of: plan), in: scenario, seed: harmed.seed)
   }
 
+  /// Whether the preset's product can do what a plan needs. A design without a preset has no such limits.
+  private func isOffered(_ plan: Plan) -> Bool {
+    guard let preset = scenario.presetUse?.preset else { return true }
+    let mergeRules: [String] =
+      change(for: .switchConflictUnit, in: own) + change(for: .preferDeletes, in: own)
+    return plan.replacement == nil && plan.coordinated.isEmpty
+      && !plan.options.contains(where: mergeRules.contains)
+      && (plan.counters.isEmpty || preset.rules.counters != nil)
+  }
+
   /// Returns the first fix, or else the reason why the last resort is none.
   private func fix() -> Result<Remedy, Rejection> {
-    if let cheap = first(of: plansWithoutCoordination, minimal) { return .success(cheap.remedy) }
+    let plans: [Plan] = plansWithoutCoordination
+    if let cheap = first(of: plans.filter(isOffered), minimal) { return .success(cheap.remedy) }
     if let stated = attempts.statedFix(for: scenario, after: harmed) { return .success(stated) }
-    let coordinated: Result<Remedy, Rejection> =
-      fixWithCoordination().map { .success($0) }
+    let general: Result<Remedy, Rejection> =
+      (first(of: plans.filter { !isOffered($0) }, minimal)?.remedy ?? fixWithCoordination()).map {
+        .success($0)
+      }
       ?? replacement(by: "raft").flatMap { test(Plan(strategy: nil, replacement: $0)) }
-    guard let homes = fixWithHomes() else { return coordinated }
-    guard case .success(var remedy) = coordinated else { return .success(homes) }
-    remedy.alternatives = [homes]
-    return .success(remedy)
+    guard let homes = fixWithHomes() else { return general }
+    guard case .success(let other) = general else { return .success(homes) }
+    var both: [Remedy] =
+      other.replacedProduct != nil && homes.replacedProduct == nil
+      ? [homes, other] : [other, homes]
+    both[0].alternatives = [both[1]]
+    return .success(both[0])
   }
 
   /// Coordinates more and more of the conflicting transactions.
@@ -254,6 +284,7 @@ struct RuleFixes {
   private func fixWithHomes() -> Remedy? {
     guard scenario.homes == nil, scenario.topology.count > 1 else { return nil }
     var base: Plan = own.strategy?.rowMerging?.commitsLocally == true ? own : coordinating ?? own
+    if base.replacement == nil, !isOffered(base) { base.counters = [] }
     // Calls that overlap in their home can still conflict.
     if base.replacement == nil, workload.isolationLevels.contains(where: { $0 != .serializable }) {
       base.options = changes(raisingIsolationTo: .serializable)
@@ -266,10 +297,18 @@ struct RuleFixes {
       choices = Array(
         choices.flatMap { homes in keys.map { homes + [(name, $0)] } }.prefix(Self.mostHomes))
     }
-    let plans: [Plan] = choices.filter { !$0.isEmpty }.map { homes in
+    var plans: [Plan] = choices.filter { !$0.isEmpty }.map { homes in
       var plan: Plan = base
       plan.homes = homes
       return plan
+    }
+    // A product without coordination can still have one writing region.
+    if scenario.presetUse != nil, isOffered(base),
+      let region = scenario.clientRegions.first.map(scenario.topology.name)
+    {
+      let writers: [String] = workload.drawnTransactions.filter { !$0.isReadOnly }.map(\.name)
+      (base.homes, base.writingRegion) = (writers.map { ($0, region) }, region)
+      plans.append(base)
     }
     return first(of: plans) { minimal($0).flatMap { $0.plan.homes.isEmpty ? nil : $0.remedy } }
   }

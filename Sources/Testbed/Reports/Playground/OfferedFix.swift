@@ -28,12 +28,14 @@ package struct OfferedFix {
     changes = remedy.changes
     let hasHomes: Bool = remedy.needsHomes
     let coordinates: Bool = changes.contains { $0.contains("coordinated") || $0.contains("raft") }
-    title = hasHomes ? "Homes" : coordinates ? "Coordination" : "Other settings"
+    title =
+      remedy.writingRegion != nil
+      ? "One writer" : hasHomes ? "Homes" : coordinates ? "Coordination" : "Other settings"
+    let isSameApplication: Bool = !hasHomes && !remedy.needsRetries
     summary =
-      ([remedy.effect] + remedy.removalNotes).joined(separator: " ")
-      + (hasHomes
-        ? " The application must send each call to the home of its key. The row shows the price if all calls are local."
-        : " The application stays as it is.")
+      ([remedy.effect] + remedy.removalNotes + remedy.demands
+      + (isSameApplication ? ["The application stays as it is."] : []))
+      .joined(separator: " ")
     do {
       var edited: ScenarioText = source
       for change in changes { try edited.apply(change, to: harmed.variant) }

@@ -10,26 +10,47 @@ extension Remedy {
   /// The runs that get a row below the harmed design. A fix that the file has as a design gets none.
   var rows: [(label: String, run: Run)] {
     ([self] + alternatives).filter { $0.rules?.design == nil }.map {
-      ($0.needsHomes ? "homes" : "fix", $0.run)
+      ($0.label, $0.run)
     }
+  }
+
+  private var label: String {
+    writingRegion != nil
+      ? "one writer" : needsHomes ? "homes" : replacedProduct != nil ? "other product" : "fix"
   }
 
   /// The arguments to add to the replay command of the harmed run, and how the fix was tested.
   func lines(after harmed: Run) -> [String] {
-    let own: [String] =
-      needsHomes
-      ? linesAsHomes("Fix with homes", after: harmed)
-      : [command("Fix", after: harmed)] + (rules == nil ? [] : [effect]) + caveats(after: harmed)
-    return own + alternatives.flatMap { $0.linesAsHomes(after: harmed) }
+    ownLines(opening: "Fix", after: harmed)
+      + alternatives.flatMap { $0.ownLines(opening: "Or", after: harmed) }
   }
 
-  private func linesAsHomes(_ label: String = "Or with homes", after harmed: Run) -> [String] {
-    let test: String =
-      rules?.isSearched == true ? "A search found no conflict" : "The rules held on this seed"
+  private func ownLines(opening: String, after harmed: Run) -> [String] {
+    let means: String =
+      writingRegion != nil
+      ? " with one writing region"
+      : needsHomes ? " with homes" : replacedProduct != nil ? " with another product" : ""
+    let text: String = ((rules == nil ? [] : [effect]) + demands).joined(separator: " ")
+    return [command(opening + means, after: harmed)] + (text.isEmpty ? [] : [text])
+      + caveats(after: harmed)
+  }
+
+  /// What the fix needs of the application and of the product.
+  var demands: [String] {
+    let routing: String? =
+      writingRegion.map { "The application must send those transactions to \($0)." }
+      ?? (needsHomes ? "The application must send each call to the home of its key." : nil)
+    let ifLocal: String? = localRun.map { run in
+      let score: DesignScore = DesignScore(run)
+      return
+        "If every call came from its home, \(score.availabilityCell.text) would be available, with a write p99 of \(score.cell(.writeP99).text)."
+    }
     return [
-      command(label, after: harmed),
-      "\(test). The application must then send each call to the home of its key, and the row shows the price if all calls are local.",
-    ] + caveats(after: harmed)
+      routing, ifLocal,
+      needsRetries
+        ? "The application must retry a transaction after a serialization failure." : nil,
+      replacedProduct.map { "This fix needs another product than \($0)." },
+    ].compactMap(\.self)
   }
 
   /// A sentence for each setting that the fix removes.
@@ -84,7 +105,7 @@ extension Remedy {
       return ["Fix for \(names): the design \"\(remedy.rules?.design ?? "")\"\(homes)."]
         + group.flatMap { run, remedy in
           remedy.alternatives.filter { $0.rules?.design == nil }.flatMap {
-            $0.linesAsHomes(after: run)
+            $0.ownLines(opening: "Or", after: run)
           }
         }
     }
@@ -100,12 +121,21 @@ extension FixSearch {
   /// Why the broken rules have no fix, as the end of a sentence.
   package var reasonForNoFix: String? { obstacle?.text }
 
+  /// A sentence on the changes that ran, if there were several.
+  private var attempts: String {
+    let names: [String] = tried.joined().map { change in
+      change.hasPrefix("strategy=")
+        ? String(change.dropFirst("strategy=".count)) : String(change.prefix { $0 != "=" })
+    }.distinct
+    return tried.count < 2 ? "" : " It tried \(tried.count) designs, with \(Phrase.list(names))."
+  }
+
   /// The sentences on the designs without a fix, and on the changes that could not be tested.
   static func notes(for designs: [(run: Run, search: FixSearch)]) -> [String] {
     let groups = designs.filter { $0.search.obstacle != nil }.grouped { $0.search.reasonForNoFix }
     let missing: [String] = groups.map { group in
       "No fix for the broken rules of \(Phrase.list(group.map(\.run.designName))): "
-        + "\(group[0].search.reasonForNoFix ?? "")."
+        + "\(group[0].search.reasonForNoFix ?? "").\(group[0].search.attempts)"
     }
     let explained: [String] = designs.compactMap(\.search.obstacle?.reason)
     let failures: [Rejection] = designs.flatMap(\.search.failures).distinct(by: \.reason)

@@ -77,24 +77,17 @@ package struct RunReport {
     let command = "\(replay) --seed \(first.seed)"
     let advice =
       first.isSimulated && runs.contains(where: \.breaksUnexpectedly) ? ReplayLine.further : ""
-    // Beside many designs, the summary has room only for the fixes of rules.
-    let hasRoom =
-      runs.count <= Self.mostDesignsWithChapters
-      || designs.allSatisfy { $0.search?.remedy?.rules == nil }
-    let remedies: [Remedy?] = designs.map {
-      hasRoom || figures != nil || $0.search?.remedy?.rules != nil ? $0.search?.remedy : nil
-    }
+    let (remedies, lines) = fixes(isOnPage: figures != nil)
     let scorecard = ScoreTable(runs, fixes: remedies.map { $0?.rows ?? [] }, conflicts: conflicts)
-    let found: [String] = Remedy.lines(
-      for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } })
-    let missing: [String] = FixSearch.notes(
-      for: designs.compactMap { run, search in search.map { (run: run, search: $0) } })
-    let fixes: [Document.Block] = (found + missing).map(Document.Block.paragraph)
-    var sections = figures?.opening(runs, ScoreTable(runs)) ?? []
+    let fixes: [Document.Block] = lines.map(Document.Block.paragraph)
+    // A page has each fix right below its price.
+    var sections: [Document.Section] =
+      figures.map { [Document.Section("Fixes", .main, fixes)] + $0.opening(runs, ScoreTable(runs)) }
+      ?? []
     sections += chapters(figures, width: width)
     sections += counterexample(isOnPage: figures != nil, width: width)
     sections += [
-      Document.Section(figures == nil ? "" : "Fixes", figures == nil ? .summary : .main, fixes),
+      Document.Section("", .summary, figures == nil ? fixes : []),
       Document.Section("", .summary, [.paragraph(advice)]),
       Document.Section(
         "Metrics", .detail, [.table(SideBySide.rows(runs, width: width)), .note(Self.onThroughput)]),
@@ -113,6 +106,35 @@ package struct RunReport {
     document.summaryLines = .max
     document.assets = RunFigures.assets
     return document
+  }
+
+  /// The fix that each design shows, and the sentences on all of them.
+  private func fixes(isOnPage: Bool) -> (remedies: [Remedy?], lines: [String]) {
+    // Beside many designs, the summary has room only for the fixes of rules.
+    let hasRoom: Bool =
+      isOnPage || runs.count <= Self.mostDesignsWithChapters
+      || designs.allSatisfy { $0.search?.remedy?.rules == nil }
+    let remedies: [Remedy?] = designs.map {
+      hasRoom || $0.search?.remedy?.rules != nil ? $0.search?.remedy : nil
+    }
+    let found: [String] = Remedy.lines(
+      for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } })
+    let missing: [String] = FixSearch.notes(
+      for: designs.compactMap { run, search in search.map { (run: run, search: $0) } })
+    return (remedies, found + missing)
+  }
+
+  /// Returns the fixes and their prices, to follow a report that did not wait for them.
+  package func lateFixes(width: Int, isColored: Bool) -> String {
+    var style = TextStyle(width: max(40, min(width, 80)), isColored: isColored)
+    style.terminalWidth = max(40, width)
+    let (remedies, lines) = fixes(isOnPage: false)
+    let priced = zip(runs, remedies).filter { $1?.rows.isEmpty == false }
+    let table: ScoreTable = ScoreTable(priced.map(\.0), fixes: priced.map { $1?.rows ?? [] })
+    let blocks: [Document.Block] = (lines + table.fixNotes).map(Document.Block.paragraph)
+    let prices: [String] = priced.isEmpty ? [] : table.tables(style) + [""]
+    return (prices + Document.Section("", .summary, blocks).items(style).joined()).map { $0 + "\n" }
+      .joined()
   }
 
   /// The script of the first conflict that the runs did not meet.

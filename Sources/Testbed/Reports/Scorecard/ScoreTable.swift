@@ -193,6 +193,14 @@ struct ScoreTable {
     }
   }
 
+  /// The assumptions that only the rows of fixes have.
+  var fixNotes: [String] {
+    let known: [String] = designs.filter { $0.fixLabel == nil }.flatMap(\.assumptions)
+    return designs.flatMap { design in
+      design.assumptions.filter { !known.contains($0) }.map { "\(design.name): \($0)" }
+    }
+  }
+
   /// The remarks and assumptions. Each is there once, however many designs share it.
   var notes: [String] {
     func labelled(_ text: String, _ applies: (DesignScore) -> Bool) -> String {

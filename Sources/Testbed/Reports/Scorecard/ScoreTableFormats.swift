@@ -36,7 +36,7 @@ extension ScoreTable {
   }
 
   /// One table if it fits, and otherwise one for the data and one for the service.
-  private func tables(_ style: TextStyle) -> [String] {
+  func tables(_ style: TextStyle) -> [String] {
     let width: Int = (style.terminalWidth ?? style.width ?? 80) - 2
     func fitting(_ columns: [Column], _ layouts: [Layout]) -> [[Cell]]? {
       layouts.lazy.map { rows(of: columns, $0, width: width) }.first {

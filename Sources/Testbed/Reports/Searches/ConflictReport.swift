@@ -9,6 +9,7 @@ import Support
 /// A search for conflicts, as text and as JSON.
 package struct ConflictReport {
   private let search: ConflictSearch
+  private let counters: CounterAdvice?
   private let file: String
   /// The flags that select the design.
   private let words: [String]
@@ -16,8 +17,10 @@ package struct ConflictReport {
   /// A longer script loses its middle.
   private static let mostLines: Int = 14
 
-  package init(_ search: ConflictSearch, file: String, words: [String]) {
-    self.search = search
+  package init(
+    _ search: ConflictSearch, counters: CounterAdvice? = nil, file: String, words: [String]
+  ) {
+    (self.search, self.counters) = (search, counters)
     self.file = file
     self.words = words
   }
@@ -170,12 +173,19 @@ package struct ConflictReport {
   private func closing(hint: String) -> [String] {
     func quoted(_ names: [String]) -> String { Phrase.list(names.map { "\"\($0)\"" }) }
     func sentence(_ names: [String], _ text: String) -> String? { names.isEmpty ? nil : text }
-    let concurrent = search.pairs.filter(\.isConcurrent).flatMap(\.transactions)
-    let named = search.transactions.filter(concurrent.contains)
+    let named: [String] = (counters?.search ?? search).toCoordinate
     let count: Int = search.coverage.merges
     let merges: String = count == 0 ? "" : "\(Phrase.count(count, "merge")) and "
     let advice: [String?] = [
-      sentence(named, "To coordinate: \(Phrase.list(named))."),
+      counters.map { advice in
+        let effect: String = advice.search.verdict == .holds ? "every conflict" : "some conflicts"
+        let product: String =
+          advice.replacedProduct.map { ", but need another product than \($0)" } ?? ""
+        return "Counters remove \(effect)\(product): \(ReplayLine.joined(["--set", advice.change]))"
+      },
+      sentence(
+        named,
+        "To coordinate\(counters == nil ? "" : ", with those counters"): \(Phrase.list(named))."),
       sentence(search.free, "No conflict was found for \(Phrase.list(search.free))."),
     ]
     let gaps: [String] = search.gaps.map { gap in
@@ -220,7 +230,7 @@ package struct ConflictReport {
           let overrides = $0.overrides.flatMap { ["--set", $0] }
           return ReplayLine.text(
             json.subject.file, json.subject.words + overrides,
-            seed: $0.seed)
+            seed: json.subject.search.scenario.seed)
         }
       }
       json("scenario") { $0.search.scenario.name }
@@ -236,6 +246,12 @@ package struct ConflictReport {
         "pairs", \.search.pairs,
         "The same, with the pairs of which one transaction breaks the check alone.",
         fields: conflict)
+      json("counters", "The value of `--set` with which counters remove a conflict, or null.") {
+        $0.counters?.change
+      }
+      json("toCoordinate", "The transactions that still conflict with those counters.") {
+        ($0.counters?.search ?? $0.search).toCoordinate
+      }
       json("withoutConflict") { $0.search.free }
       json("idleTransactions", "Those that never changed a row.") { $0.search.idle }
       json("undecidedChecks") { $0.search.undecided }

@@ -109,6 +109,17 @@ final class RaceSearch {
     }
   }
 
+  /// Examines the calls that meet on a row which `random()` has chosen.
+  ///
+  /// - Parameter limits: The work at which it stops drawing calls, and at which it stops pairing them.
+  func searchDrawnRows(under concurrency: Concurrency, limits: (drawing: Int, pairing: Int)) {
+    let start: StateWalk.Start = walk.starts[0]
+    for sides in DrawnRows(in: walk, concurrency, until: limits.drawing).pairs
+    where runner.work < limits.pairing && !findings.isOver {
+      examine(sides, from: start, concurrency)
+    }
+  }
+
   /// Examines each way to add the remaining sides. Returns false if the work has reached the limit.
   private func combine(
     _ chosen: [Side], _ rest: ArraySlice<[Side]>, from first: Int, _ start: StateWalk.Start,

@@ -122,12 +122,26 @@ struct ParameterProbe {
     }
   }
 
+  private func earlierRows(of attempt: Attempt) -> [Key] {
+    attempt.trace.rows.filter { runner.row($0, in: attempt.state).exists }
+  }
+
   private func probeChance(_ own: Attempt) {
     let transaction: SearchedTransaction = own.plan.transaction
     for luck in 1...Self.lucks {
       let other: Attempt = run(own.plan.with(luck: own.plan.luck + luck), like: own)
       if other.trace.behavior != own.trace.behavior || other.changedRows != own.changedRows {
         transaction.usesChance = true
+      }
+      let (rows, otherRows) = (earlierRows(of: own), earlierRows(of: other))
+      if rows != otherRows { transaction.drawsRows = true }
+      let hasSameValues: Bool = zip(own.writes, other.writes).allSatisfy { one, another in
+        zip(one.after.image.values, another.after.image.values).allSatisfy {
+          $0 == $1 || $0.size == nil && !one.before.exists || runner.isNewKey($0)
+        }
+      }
+      if transaction.usesChance || rows != otherRows || !hasSameValues {
+        transaction.needsSeed = true
       }
       // A random order shows in no test, so the first few streams are always tried.
       if luck >= 3, other.trace.hasOperands(of: own.trace) { return }

@@ -9,6 +9,8 @@ import Simulation
 final class CallRunner {
   /// The distance between the new keys of two lucks. It is odd, so that their remainders differ too.
   private static let serialsPerLuck: Int = 1_000_003
+  /// More than the number of any call.
+  private static let seedsPerLuck: Int = 10_000
 
   let workload: SQLWorkload
   let region: TrialRegion
@@ -53,7 +55,7 @@ final class CallRunner {
       $0.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20
     }
     region = try TrialRegion(database, of: workload, options, keepsResults: !answering.isEmpty)
-    work = workload.initialRowCount
+    work = workload.workOfLoading
   }
 
   var initialState: SearchState { SearchState(tables: tables.count) }
@@ -80,9 +82,10 @@ final class CallRunner {
       }
       return argument
     }
-    let call: Call = Call(
+    var call: Call = Call(
       number: Int64(number), transaction: transaction.index, arguments: arguments,
       isReadOnly: transaction.isReadOnly)
+    call.randomSeed = Int64(number + plan.luck * Self.seedsPerLuck)
     return TrialCall(
       plan: plan, call: call, caller: caller,
       homeKey: workload.homeKey(of: transaction.index, arguments))
@@ -98,8 +101,7 @@ final class CallRunner {
     var timed: Call = call.call
     timed.now = state.time + call.plan.wait.nanoseconds + 1_000_000
     let outcome: TrialRegion.Outcome = region.execute(
-      timed, sequences: (state.draws, call.caller.sequenceOffset, sequenceStride),
-      luck: call.plan.luck)
+      timed, sequences: (state.draws, call.caller.sequenceOffset, sequenceStride))
     let execution: Execution = outcome.execution
     work +=
       7 + max(scanWork[call.transaction], outcome.log.count / 8) + outcome.log.statements.count
@@ -159,6 +161,9 @@ final class CallRunner {
   func row(_ key: Key, in state: SearchState) -> RowImage {
     state.rows[key]?.image ?? initialRow(key)
   }
+
+  /// Whether a value is a serial number or a UUID that some call has got.
+  func isNewKey(_ value: Datum) -> Bool { newKeys.contains(value) }
 
   func initialRow(_ key: Key) -> RowImage { region.rows.initial[Int(key)] }
 

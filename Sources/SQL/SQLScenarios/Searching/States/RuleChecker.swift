@@ -121,7 +121,10 @@ final class RuleChecker {
     let tables: FinalTables = try load(state, for: purpose)
     defer { if purpose == .responses { tables.forgetQueries() } }
     let sql: String = rule.responses?.sql(with: state.responses.map(\.response)) ?? invariant.sql
-    let result = try tables.query(sql, limit: Invariant.mostRows, explains: false)
+    let result: FinalTables.QueryResult =
+      try purpose == .responses
+      ? tables.query(sql, limit: Invariant.mostRows, explains: false)
+      : tables.result(ofRule: sql, limit: Invariant.mostRows)
     runner.work +=
       6 + result.work / 5 + (purpose == .responses ? 40 + 5 * state.responses.count : 0)
     if rule.startsEmpty, result.rows == [["NULL"]] { return false }

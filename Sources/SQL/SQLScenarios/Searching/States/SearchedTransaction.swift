@@ -22,6 +22,9 @@ final class SearchedTransaction {
   let needsClient: Bool
   /// Whether random numbers change what it does.
   var usesChance: Bool = false
+  /// Whether they change the rows that it uses, and whether they change anything but its new rows.
+  var drawsRows: Bool = false
+  var needsSeed: Bool = false
   /// The times after which one of its conditions has had another result, in ascending order.
   var waits: [Duration] = []
 

@@ -49,6 +49,7 @@ struct TrialSteps {
       name: searched.name, arguments: zip(names, call.call.arguments).map(NamedCall.Argument.init))
     (named.skip, skipped) = (max(.zero, waited - skipped), max(waited, skipped))
     named.pause = pause.map { NamedCall.Pause(after: $0, until: .zero) }
+    named.randomSeed = searched.needsSeed ? Int(call.call.randomSeed) : nil
     var turn: ClientTurn = ClientTurn(at: .zero, client: call.caller.client)
     turn.call = named
     var step: ConflictTrial.Step = ConflictTrial.Step(
@@ -58,7 +59,6 @@ struct TrialSteps {
       let row: RowImage = runner.initialRow($0.key)
       return row.exists ? runner.region.rows.name(of: $0.key) : runner.tables[row.table].name
     }.sorted()
-    step.usesChance = searched.usesChance
     step.usesClock = !searched.waits.isEmpty
     all.append(step)
   }

@@ -3,16 +3,14 @@
 import Histories
 import SQLTypes
 
-/// A count, a sum, a least or greatest value, or the rows that pass a filter.
-struct RunningAggregate {
+/// A count, a sum, or a least or greatest value.
+struct RunningAggregate: Sendable {
   /// SQLite's `sum` fails if a partial sum overflows. Eight million values below this cannot.
   private static let largestSafeSummand: UInt64 = 1 << 40
 
   let kind: QueryParts.Part.Kind
   /// The number of values that are not NULL.
   private(set) var count: Int = 0
-  /// For a filter, the rows that pass it, by their key.
-  private(set) var rows: [[Datum]: [Datum]] = [:]
   /// The number of values with which the result would depend on the order of the rows, or on a
   /// collation.
   private(set) var inexactCount: Int = 0
@@ -26,12 +24,11 @@ struct RunningAggregate {
   init(_ kind: QueryParts.Part.Kind) { self.kind = kind }
 
   /// Adds a row's value, or removes it if `sign` is -1.
-  mutating func add(_ value: SQLValue, of row: [Datum], key: [Int], sign: Int) {
+  mutating func add(_ value: SQLValue, sign: Int) {
     guard !value.isNull else { return }
     count += sign
     switch (kind, value) {
     case (.exists, _), (.count, _): break
-    case (.filter, _): rows[key.map { row[$0] }] = sign > 0 ? row : nil
     case (.sum, .integer(let whole)) where whole.magnitude < Self.largestSafeSummand:
       add(summand: ExactNumber(whole), sign: sign)
     case (.sum, .numeric(let number)): add(summand: number, sign: sign)
@@ -50,7 +47,7 @@ struct RunningAggregate {
   /// The aggregate's value. It means nothing unless `inexactCount` is zero.
   var value: SQLValue {
     switch kind {
-    case .filter, .exists, .count: .integer(Int64(count))
+    case .exists, .count: .integer(Int64(count))
     case .sum: scales.keys.max().map { .numeric(total.rounded(to: $0)) } ?? .null
     case .min: values.first ?? .null
     case .max: values.last ?? .null

@@ -1,9 +1,8 @@
-// Answers a rule's query in state after state, at a cost in proportion to the changed rows.
+// Answers a rule that consists of aggregates, such as `sum(balance)`.
 //
 // Each changed row is run through the parts of the query (QueryParts.swift) before and after its
-// change. The user's query then runs on almost no rows. For a filter, it sees only the rows that
-// pass. For aggregates, it sees empty tables, and each aggregate is replaced by its running value.
-// So the dialect itself still computes every expression.
+// change. The user's query then runs on empty tables, and each aggregate is replaced by its running
+// value. So the dialect itself still computes every expression.
 
 import Histories
 import SQLExecution
@@ -12,13 +11,8 @@ import SQLTypes
 import Simulation
 import Storage
 
-/// A query whose result follows the changes of some `FinalTables`.
-final class StandingQuery {
-  /// A query that looks at fewer rows is cheaper to run whole.
-  static let leastWork: Int = 64
-  /// The most rows of a filter that SQLite gets as a list of keys.
-  private static let mostListedRows: Int = 200
-
+/// A query of `QueryParts`, on the rows of some `FinalTables`.
+final class AggregateQuery: StandingQuery {
   private let sql: String
   /// The user's query, if `sql` only tests whether any row passes its filter.
   private let tested: PreparedQuery?
@@ -34,7 +28,7 @@ final class StandingQuery {
   /// The number of rows that were evaluated since the last call of `rows`.
   private var work: Int = 0
 
-  /// Returns nil unless the query can follow changes. Call `start` before anything else.
+  /// Returns nil unless the query consists of aggregates.
   init?(_ sql: String, on tables: FinalTables) {
     let model: DatabaseSchema? = tables.database.model
     let dialect: SQLDialect = model == nil ? .sqlite : .postgres
@@ -71,7 +65,13 @@ final class StandingQuery {
     return part.columns.allSatisfy { exact.contains(cache.tables[part.table].columns[$0].affinity) }
   }
 
-  /// Adds all rows of the tables that the query reads.
+  var state: any Sendable {
+    get { aggregates }
+    set { aggregates = newValue as? [RunningAggregate] ?? aggregates }
+  }
+
+  var readsChangedRows: Bool { executor == nil }
+
   func start() throws {
     cache.sandbox.allow(steps: .max)
     for table in parts.map(\.table).distinct {
@@ -82,12 +82,11 @@ final class StandingQuery {
     for index in aggregates.indices { aggregates[index].sort() }
   }
 
-  /// Adds a row that is in the tables, or removes it if `sign` is -1.
   func add(_ row: [Datum], of table: Int, sign: Int) throws {
     for index in parts.indices where parts[index].table == table {
       work += 1
       let value: SQLValue = try contribution(of: row, to: index)
-      aggregates[index].add(value, of: row, key: cache.tables[table].key, sign: sign)
+      aggregates[index].add(value, sign: sign)
     }
   }
 
@@ -112,18 +111,11 @@ final class StandingQuery {
     return value
   }
 
-  /// Returns the query's first rows as SQL literals, and their cost. Returns nil if the whole query
-  /// must run in this state.
-  func rows(limit: Int) throws -> (rows: [[String]], work: Int)? {
+  func rows(limit: Int, wholeWork: Int) throws -> (rows: [[String]], work: Int)? {
     guard aggregates.allSatisfy({ $0.inexactCount == 0 }) else { return nil }
-    let kept: [[Datum]: [Datum]] = aggregates[0].rows
-    guard executor != nil || kept.count <= Self.mostListedRows else { return nil }
     defer { work = 0 }
-    let keys: [[Datum]] = kept.keys.sorted { $0.lexicographicallyPrecedes($1) }
-    guard let storage = executor?.storage else {
-      return (try rowsOfSQLite(keeping: keys, limit: limit), work + kept.count)
-    }
-    storage.visibleRows = [parts[0].table: keys.compactMap { kept[$0] }]
+    guard let storage = executor?.storage else { return (try rowsOfSQLite(limit: limit), work) }
+    storage.visibleRows = [:]
     let text: String = try substituted { index in
       let value: SQLValue = aggregates[index].value
       let kind: SQLType.Kind? = executor?.parts[index].fields[0].type.kind
@@ -140,20 +132,15 @@ final class StandingQuery {
       query = tested
     }
     let rows: [[SQLValue]] = try query.run(in: storage.openSession(), observes: false)
-    return (try query.literals(of: rows.prefix(limit)), work + kept.count)
+    return (try query.literals(of: rows.prefix(limit)), work)
   }
 
-  private func rowsOfSQLite(keeping keys: [[Datum]], limit: Int) throws -> [[String]] {
+  private func rowsOfSQLite(limit: Int) throws -> [[String]] {
     // A WITH query of the same name hides a table.
-    let shadows: [String] = parts.map(\.table).distinct.map { index in
-      let table: SQLTable = cache.tables[index]
-      let tuple: String = "(\(table.key.map { _ in "?" }.joined(separator: ", ")))"
-      let list: String = keys.map { _ in tuple }.joined(separator: ", ")
-      let condition: String = keys.isEmpty ? "0" : "(\(table.list(table.key))) IN (VALUES \(list))"
-      let name: String = table.name.quotedName
-      return "\(name) AS (SELECT * FROM main.\(name) WHERE \(condition))"
+    let shadows: [String] = parts.map { cache.tables[$0.table].name.quotedName }.distinct.map {
+      "\($0) AS (SELECT * FROM main.\($0) WHERE 0)"
     }
-    var bindings: [Datum] = Array(keys.joined())
+    var bindings: [Datum] = []
     let text: String = try substituted { index in
       switch aggregates[index].value {
       case .integer(let whole): bindings.append(.integer(whole))
@@ -172,18 +159,14 @@ final class StandingQuery {
   ///
   /// - Parameter literal: Returns SQL for the value of a part.
   private func substituted(_ literal: (Int) throws -> String) throws -> String {
-    var text: String = ""
-    var position: Int = 0
-    for (index, part) in parts.enumerated() where part.kind != .filter {
+    let edits: [KeyedPart.Edit] = try parts.enumerated().map { index, part in
       let own: String = sql[bytes: part.range]
-      text += sql[bytes: position..<part.range.lowerBound]
       switch part.kind {
-      case .exists: text += aggregates[index].count > 0 ? "(1 = 1)" : "(1 = 0)"
-      case .count: text += "(\(own) + \(try literal(index)))"
-      default: text += " coalesce(\(own), \(try literal(index)))"
+      case .exists: return (part.range, aggregates[index].count > 0 ? "(1 = 1)" : "(1 = 0)")
+      case .count: return (part.range, "(\(own) + \(try literal(index)))")
+      default: return (part.range, " coalesce(\(own), \(try literal(index)))")
       }
-      position = part.range.upperBound
     }
-    return text + sql[bytes: position..<sql.utf8.count]
+    return sql.applying(edits)
   }
 }

@@ -1,21 +1,21 @@
-// Finds the parts of a query to which each row of a table contributes by itself: a filter, or
-// aggregates such as `sum(balance)`. Anything that is not recognized makes the query unsuitable.
+// Finds the parts of a query to which each row of a table contributes by itself: aggregates
+// such as `sum(balance)`. Anything that is not recognized makes the query unsuitable.
 
 import SQLSyntax
 import Simulation
 
 /// The parts of a query whose values can be updated from the changed rows alone.
 struct QueryParts {
-  /// A filter or an aggregate over one table.
+  /// An aggregate over one table.
   struct Part {
-    enum Kind: String { case filter, exists, count, sum, min, max }
+    enum Kind: String, Sendable { case exists, count, sum, min, max }
 
     let kind: Kind
     let table: Int
     /// A query with one column. It returns a row for each row of the table that contributes, and
     /// ends with its WHERE clause.
     let sql: String
-    /// The bytes of the aggregate in the whole query. A filter has none.
+    /// The bytes of the aggregate in the whole query.
     let range: Range<Int>
     /// The columns that its value is computed from.
     let columns: [Int]
@@ -31,21 +31,6 @@ struct QueryParts {
 
   private struct Unsuitable: Error {}
 
-  /// The functions whose results depend on their arguments alone.
-  private static let pureFunctions: Set<String> = [
-    "abs", "array_length", "btrim", "cardinality", "ceil", "ceiling", "char_length", "coalesce",
-    "concat", "date_part", "date_trunc", "extract", "floor", "greatest", "ifnull", "iif", "instr",
-    "isempty", "jsonb_array_length", "jsonb_typeof", "least", "left", "length", "lower", "ltrim",
-    "md5", "mod", "nullif", "num_nonnulls", "num_nulls", "octet_length", "power", "replace",
-    "right", "round", "rtrim", "sign", "split_part", "sqrt", "starts_with", "substr", "substring",
-    "trim", "typeof", "upper",
-  ]
-  /// PostgreSQL's functions that read the clock.
-  private static let clocks: Set<String> = [
-    "clock_timestamp", "now", "statement_timestamp", "transaction_timestamp",
-  ]
-  private static let aggregates: Set<String> = ["avg", "count", "max", "min", "sum", "total"]
-
   private(set) var parts: [Part] = []
   /// For a filter that compares with the clock, a query of aggregates that has a row if any row
   /// passes the filter. `parts` are then those of that query.
@@ -54,7 +39,7 @@ struct QueryParts {
   private let tables: [SQLTable]
   private let dialect: SQLDialect
 
-  /// Returns nil unless the query consists of aggregates, or filters one table.
+  /// Returns nil unless the query consists of aggregates, or filters one table by the clock.
   init?(_ sql: String, _ tables: [SQLTable], dialect: SQLDialect) {
     self.sql = sql
     self.tables = tables
@@ -64,7 +49,7 @@ struct QueryParts {
     }
     do { try addAggregates(of: query) } catch {
       parts = []
-      try? addFilter(of: query)
+      clockTest = try? clockTest(of: query)
     }
     if let clockTest { parts = QueryParts(clockTest, tables, dialect: dialect)?.parts ?? [] }
     if parts.isEmpty { return nil }
@@ -103,7 +88,7 @@ struct QueryParts {
       for item in select.items { _ = try columns(in: item.expression, of: inner) }
       add(.exists, "1", over: inner, at: expression.range)
       return 0
-    case .call(let call) where Self.aggregates.contains(call.name):
+    case .call(let call) where expression.isAggregate:
       guard let source, let kind = Part.Kind(rawValue: call.name), expression.operands.count <= 1,
         !call.isDistinct, call.order.isEmpty, call.window == nil
       else { throw Unsuitable() }
@@ -114,42 +99,27 @@ struct QueryParts {
       add(kind, value, over: source, and: filter, at: expression.range, columns: used)
       return 1
     default:
-      guard Self.isPure(expression) || readsClock(expression) else { throw Unsuitable() }
+      guard expression.isPure || expression.readsClock else { throw Unsuitable() }
       return try expression.operands.reduce(0) { try $0 + addAggregates(in: $1, over: source) }
     }
   }
 
-  /// Adds the WHERE clause of a query on one table. The query may sort, group and limit its rows.
-  private mutating func addFilter(of query: Syntax.Query) throws {
+  /// Returns the `clockTest` of a query on one table. The query may sort, group and limit its rows.
+  private func clockTest(of query: Syntax.Query) throws -> String {
     guard query.with.isEmpty, case .select(let select) = query.body,
-      let condition = select.condition
+      let condition = select.condition,
+      query.children.expressions.allSatisfy({
+        $0.subqueries.isEmpty && $0.nodes.allSatisfy(\.isRepeatable)
+      })
     else { throw Unsuitable() }
-    func check(_ expression: Syntax.Expression) throws {
-      switch expression.kind {
-      case .column, .star: break
-      case .call(let call) where Self.aggregates.contains(call.name) && call.window == nil:
-        for inner in [call.filter].compactMap(\.self) + call.order.map(\.expression) {
-          try check(inner)
-        }
-      default: guard Self.isPure(expression) || readsClock(expression) else { throw Unsuitable() }
-      }
-      try expression.operands.forEach(check)
-    }
-    try select.items.map(\.expression).forEach(check)
-    try (select.groups + (select.distinct ?? []) + query.order.map(\.expression)).forEach(check)
-    try [select.having, query.limit, query.skip].compactMap(\.self).forEach(check)
-    guard let source = try? source(of: select) else {
-      clockTest = try test(of: condition.conjuncts, over: table(of: select))
-      return
-    }
-    add(.filter, "1", over: source, at: 0..<0)
+    return try test(of: condition.conjuncts, over: table(of: select))
   }
 
   /// Returns the query for `clockTest`. For example, it turns `expires < now()` into
   /// `min(expires) < now()`. The other conditions must depend on the row alone.
   private func test(of conditions: [Syntax.Expression], over table: Source) throws -> String {
     func isTime(_ expression: Syntax.Expression) -> Bool {
-      (Self.isPure(expression) || readsClock(expression)) && expression.operands.allSatisfy(isTime)
+      (expression.isPure || expression.readsClock) && expression.operands.allSatisfy(isTime)
     }
     let texts: [String?] = conditions.map { try? text(of: $0, over: table) }
     let timed: [Syntax.Expression] = conditions.indices.filter { texts[$0] == nil }.map {
@@ -218,29 +188,12 @@ struct QueryParts {
       else { throw Unsuitable() }
       return [column]
     default:
-      guard Self.isPure(expression) else { throw Unsuitable() }
+      guard expression.isPure else { throw Unsuitable() }
       return try expression.operands.flatMap { try columns(in: $0, of: source) }
     }
   }
 
   private func isSame(_ first: String, _ second: String) -> Bool {
     dialect == .postgres ? first == second : first.lowercased() == second.lowercased()
-  }
-
-  private func readsClock(_ expression: Syntax.Expression) -> Bool {
-    guard dialect == .postgres, case .call(let call) = expression.kind else { return false }
-    return Self.clocks.contains(call.name)
-  }
-
-  /// Whether an expression's value depends on its operands alone.
-  private static func isPure(_ expression: Syntax.Expression) -> Bool {
-    switch expression.kind {
-    case .null, .boolean, .number, .string, .blob, .operation, .and, .or, .not, .isDistinct,
-      .isNull, .isTruth, .cast, .choice, .array, .row, .element, .slice, .member, .collate:
-      true
-    case .quantified(_, _, let query): query == nil
-    case .call(let call): pureFunctions.contains(call.name) && call.window == nil
-    default: false
-    }
   }
 }

@@ -1,0 +1,104 @@
+// Lets a scan read only a range of an index, for `BETWEEN` and for `ORDER BY` with `LIMIT`.
+
+import SQLTypes
+
+/// The values of one column between two ends, which are included. A nil end is open.
+package struct ValueRange: Sendable {
+  package let column: Int
+  package fileprivate(set) var lowest: SQLValue?
+  package fileprivate(set) var highest: SQLValue?
+
+  fileprivate mutating func narrow(to value: SQLValue, isLower: Bool) {
+    if isLower, lowest.map({ $0.compare(value) < 0 }) ?? true { lowest = value }
+    if !isLower, highest.map({ $0.compare(value) > 0 }) ?? true { highest = value }
+  }
+}
+
+/// `column >= value` or `column <= value`, which holds whenever some condition is true.
+struct ColumnBound: Sendable {
+  let limit: Equality
+  let isLower: Bool
+}
+
+/// The column of an index that follows those with equalities.
+struct RangeSearch: Sendable {
+  /// A part of the column's order. It excludes its start, and includes its end.
+  struct Slice: Sendable {
+    let isDescending: Bool
+    var start: SQLValue?
+    var end: SQLValue?
+
+    func contains(_ value: SQLValue) -> Bool {
+      let sign: Int = isDescending ? -1 : 1
+      return start.map { value.compare($0) * sign > 0 } ?? true
+        && end.map { value.compare($0) * sign <= 0 } ?? true
+    }
+  }
+
+  let column: Int
+  let bounds: [ColumnBound]
+  /// Whether no row that it finds has NULL in the column, so that slices can divide them all.
+  let canSlice: Bool
+  var slice: Slice?
+
+  /// Returns a lookup for the rows in the range.
+  func narrowing(_ lookup: RowLookup, _ frame: Frame) -> RowLookup {
+    var range: ValueRange = ValueRange(column: column)
+    for bound in bounds {
+      // The condition reports an error in a bound, if it gets that far.
+      guard let value = try? bound.limit.values(frame).first, !value.isNull, !value.isOpaque else {
+        continue
+      }
+      range.narrow(to: value, isLower: bound.isLower)
+    }
+    if let slice, let start = slice.start { range.narrow(to: start, isLower: !slice.isDescending) }
+    if let slice, let end = slice.end { range.narrow(to: end, isLower: slice.isDescending) }
+    return RowLookup(terms: lookup.terms, range: range)
+  }
+}
+
+extension Scan {
+  /// Whether `eachSlice` can divide its rows by a column.
+  func canSlice(by column: (slot: Int, index: Int)?) -> Bool {
+    guard case .table(_, let slot, _, _, let range?, _, _)? = root, let column else { return false }
+    return range.canSlice && (slot, range.column) == column
+  }
+
+  /// Calls `body` with ever larger slices of its states in the column's order, until it returns false.
+  ///
+  /// - Parameter size: The number of stored rows in the first slice.
+  func eachSlice(
+    of size: Int, isDescending: Bool, _ frame: Frame, _ body: ([[TableRow]]) throws -> Bool
+  ) throws {
+    guard
+      case .table(let table, let slot, let lookup, let equalities, var range?, _, let report)? =
+        root
+    else { preconditionFailure("the scan has no index to slice") }
+    let key: [SQLValue]? = try Self.keys(equalities, frame).first
+    var (slice, size): (RangeSearch.Slice, Int) = (
+      RangeSearch.Slice(isDescending: isDescending), size
+    )
+    repeat {
+      (slice.start, slice.end) = (slice.end, nil)
+      range.slice = slice
+      slice.end = try key.flatMap {
+        try frame.session.storage?.value(
+          of: table, matching: range.narrowing(lookup, frame), $0, skipping: size,
+          isDescending: isDescending)
+      }
+      range.slice = slice
+      var own: Scan = self
+      own.root = .table(
+        table, slot: slot, lookup, equalities, range, isByKey: false, report: report)
+      guard try body(own.states(frame)) else { return }
+      size *= 4
+    } while slice.end != nil
+  }
+}
+
+extension SQLType {
+  /// Whether a storage orders the values as SQL does.
+  var hasStoredOrder: Bool {
+    kind.range != nil || [.text, .varchar, .uuid, .date, .timestamp, .timestamptz].contains(kind)
+  }
+}

@@ -1,0 +1,60 @@
+// Counts the work of a search for a fix in steps, so that its end does not depend on the machine.
+
+import Analysis
+import ScenarioFile
+
+/// The work of the searches for the fixes of one file's designs.
+final class FixBudget {
+  static let exhaustion: String = "the search has used up its budget"
+
+  /// In the units of the search for conflicts. That is about 2 CPU seconds, and about 40 for each design.
+  private static let shortWork: Int = 350_000
+  private static let mostWork: Int = 8_000_000
+  private static let workPerEvent: Int = 4
+
+  /// The changes of the present design that have run.
+  private(set) var tried: [[String]] = []
+  private(set) var isExhausted: Bool = false
+  /// The work of one run of the present design.
+  var workOfRun: Int = 0
+  private var spent: Int = 0
+  private var spentEarlier: Int = 0
+  private var isLong: Bool = false
+  private let whenLong: ((_ tried: Int) -> Void)?
+
+  /// - Parameter whenLong: Is called when the searches are no longer short, and then before each run.
+  init(whenLong: ((_ tried: Int) -> Void)?) { self.whenLong = whenLong }
+
+  static func work(of run: Run, _ workload: any TableWorkload) -> Int {
+    workPerEvent * run.events + workload.workOfLoading
+  }
+
+  /// A short search has one thread, so that the same work ends it on every machine.
+  var allowsParallelWork: Bool { (isLong || whenLong == nil) && spent <= Self.mostWork }
+
+  func startDesign() {
+    (spentEarlier, spent, tried, isExhausted) = (spentEarlier + spent, 0, [], false)
+  }
+
+  /// Pays for the run of a changed design. Returns false if the budget is used up.
+  func allows(_ changes: [String]) -> Bool {
+    isExhausted = isExhausted || spent > Self.mostWork
+    guard !isExhausted else { return false }
+    if isLong { whenLong?(tried.count) }
+    spend(workOfRun)
+    tried.append(changes)
+    return true
+  }
+
+  func spend(_ work: Int) {
+    expect(work)
+    spent += work
+  }
+
+  /// Notes work that is under way.
+  func expect(_ work: Int) {
+    guard !isLong, spentEarlier + spent + work > Self.shortWork else { return }
+    isLong = true
+    whenLong?(tried.count)
+  }
+}

@@ -1,0 +1,77 @@
+// A fix is one that its user can install, and its report says what it needs.
+
+import Analysis
+import Experiments
+import Running
+import ScenarioFile
+import Scenarios
+import TestSupport
+import Testing
+
+@Suite struct HonestFixTests {
+  static func design(_ changes: String...) throws -> (scenario: Scenario, run: Run) {
+    let text = """
+      regions: [a, b]
+      network: {latency: 30ms}
+      strategy: {preset: pglogical}
+      duration: 2s
+      workload:
+        kind: sql
+        dialect: postgresql
+        clients-per-region: 2
+        think: 100ms
+        schema: CREATE TABLE accounts (id integer PRIMARY KEY, n integer); CREATE TABLE log (id uuid PRIMARY KEY)
+        data: INSERT INTO accounts VALUES (1, 0), (2, 0)
+        transactions:
+          - name: add
+            params: {id: {range: [1, 2]}, entry: uuid}
+            sql: UPDATE accounts SET n = n + 1 WHERE id = :id; INSERT INTO log VALUES (:entry)
+      invariants: [{name: total, sql: SELECT sum(n) - (SELECT count(*) FROM log) FROM accounts, expect: 0, when: at-end}]
+      """
+    let scenario = try Scenario.load(Array(text.utf8), file: "test.yaml")[0].changed(by: changes)
+    return (scenario, try Runner.run(scenario, seed: 1).run)
+  }
+
+  @Test(.slow) func aPresetGetsItsOwnFixFirst() throws {
+    let fix = try #require(FixSearch.all(for: [Self.design()])[0].remedy)
+    #expect(fix.changes == ["homes={by: {add: id}}"] && fix.replacedProduct == nil)
+    #expect(fix.alternatives.map { $0.replacedProduct != nil } == [true])
+    let spock = try #require(FixSearch.all(for: [Self.design("strategy.preset=spock")])[0].remedy)
+    #expect(
+      spock.changes == ["strategy.delta-columns=[accounts.n]"] && spock.replacedProduct == nil)
+  }
+
+  @Test(.slow) func withoutAKeyOneRegionWrites() throws {
+    let design = try Self.design(
+      "workload.transactions.0.params.id=null",
+      "workload.transactions.0.sql='UPDATE accounts SET n = n + 1 WHERE id = 1; INSERT INTO log VALUES (:entry)'"
+    )
+    #expect(FixSearch.all(for: [design])[0].remedy?.changes == ["homes={by: {add: a}}"])
+  }
+
+  @Test(.slow) func aStricterLevelHasRetries() throws {
+    let design = try Self.design(
+      "strategy.preset=postgres-streaming", "workload.statement-delay=20ms",
+      "workload.transactions.0.sql='SELECT n FROM accounts WHERE id = :id; UPDATE accounts SET n = :n + 1 WHERE id = :id; INSERT INTO log VALUES (:entry)'"
+    )
+    let fix = try #require(FixSearch.all(for: [design])[0].remedy)
+    #expect(
+      fix.changes == ["workload.isolation=repeatable-read", "workload.transaction-retries=5"]
+        && fix.needsRetries)
+  }
+
+  @Test(.slow) func exploreNamesCounters() throws {
+    let advice = try #require(CounterAdvice(after: ConflictSearch(Self.design().scenario)))
+    #expect(
+      advice.change == "strategy.delta-columns=[accounts.n]" && advice.search.toCoordinate == [])
+  }
+
+  @Test(.slow) func aLongSearchSaysSoAndFindsTheSameFix() throws {
+    let design = try Self.design(
+      "workload.data='INSERT INTO accounts SELECT i, 0 FROM generate_series(1, 21000) i'")
+    var counts: [Int] = []
+    let fix = FixSearch.all(for: [design], threads: 2, whenLong: { counts.append($1) })[0].remedy
+    #expect(fix?.changes == ["homes={by: {add: id}}"])
+    #expect(!counts.isEmpty && counts == counts.sorted())
+  }
+}
