@@ -184,6 +184,7 @@ bench: build
 	python3 Benchmarks/long_run.py $(TOOL)
 	python3 Benchmarks/decision.py $(TOOL) scenarios/architectures/*.yaml $(wildcard ../shared/cases/designs/payments.yaml)
 	python3 -B Benchmarks/sql_speed.py $(TOOL)
+	python3 -B Benchmarks/rules_speed.py $(TOOL)
 	python3 -B Benchmarks/node_speed.py $(TOOL)
 	python3 -B Benchmarks/audit_speed.py $(TOOL)
 	python3 -B Benchmarks/playground.py $(TOOL)

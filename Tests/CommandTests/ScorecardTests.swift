@@ -223,7 +223,7 @@ import Testing
     ])
     let result = try folder.run("splitbrain run s.yaml")
     let scorecard = try #require(
-      result.output.firstMatch(of: /(?s).*in one step,/), "\(result.errors)"
+      result.output.firstMatch(of: /(?s).*in one step[,.]/), "\(result.errors)"
     ).0
     for line in scorecard.split(separator: "\n") {
       #expect(line.count + line.count { "規則".contains($0) } <= 80, "\(line)")

@@ -83,7 +83,7 @@ import Testing
     #expect(
       [run.verdict(of: "rto"), run.verdict(of: "availability")] == [.violated, .violated], "\(text)"
     )
-    #expect(abs((run.findings.lostService?.seconds ?? 0) - 4) < 0.3, "\(text)")
+    #expect(abs((run.findings.context.service?.loss?.seconds ?? 0) - 4) < 0.3, "\(text)")
   }
 
   /// The shorter run ends while clients still wait for the timeouts of requests that the partition swallowed.
@@ -98,7 +98,7 @@ import Testing
       duration: \(duration)
       faults: [{at: 500ms, for: 1s, isolate: a}]
       """, seed: seed)
-    let lost: LostService = try #require(run.findings.lostService)
+    let lost: LostService = try #require(run.findings.context.service?.loss)
     #expect(abs(lost.size - 1.06) < 0.15 && lost.ending == .ended, "\(lost)")
   }
 

@@ -83,6 +83,19 @@ import Testing
       })
   }
 
+  /// Two calls must prepare rows that no small choice of keys has together.
+  @Test(.slow) func aSerialRunPreparesTheRows() throws {
+    let scenario = try Self.scenario(sql: "SELECT 1", strategy: "{kind: crdt}").changed(by: [
+      "workload.data='INSERT INTO stock SELECT i, 0 FROM generate_series(1, 20) i'",
+      """
+      workload.transactions=[{name: prepare, params: {id: {from: stock.id}}, sql: "UPDATE stock SET n = 1 WHERE id = :id AND n = 0"}, \
+      {name: finish, params: {id: {from: stock.id}}, sql: "UPDATE stock SET n = 2 WHERE id = :id AND n = 1 AND NOT EXISTS (SELECT FROM stock WHERE id % 10 = :id % 10 AND n = 2)"}]
+      """,
+      "invariants.0.sql='SELECT id % 10 FROM stock WHERE n = 2 GROUP BY 1 HAVING count(*) > 1'",
+    ])
+    #expect(try ConflictSearch(scenario).conflicts.map(\.transactions) == [["finish"]])
+  }
+
   /// Two calls of different homes meet on one of 300 rows only by chance.
   @Test(.slow) func rowsThatRandomChoosesAreFound() throws {
     let scenario = try Self.scenario(

@@ -221,7 +221,7 @@ import Testing
         """, conflicts: [["buy"]])
   }
 
-  /// A guard within reach gives a conflict, and a remote one gives unknown. Coordination needs neither.
+  /// A guard within reach gives a conflict, and so does a remote one on a number. One behind a million rows gives unknown.
   @Test(
     .slow,
     arguments: [
@@ -232,8 +232,9 @@ import Testing
   func aCallIsDrivenToItsGuard(sql: String, stock: (units: Int, verdict: Validity)) throws {
     let shop = Self.shop(units: stock.units, sql: sql)
     let search = try ConflictSearch(shop.scenario())
-    #expect(search.verdict == stock.verdict)
-    #expect(search.gaps.map(\.kind) == (stock.verdict == .unknown ? [.guardNotReached] : []))
+    let verdict = sql.contains("INSERT") ? stock.verdict : .violated
+    #expect(search.verdict == verdict)
+    #expect(search.gaps.map(\.kind) == (verdict == .unknown ? [.guardNotReached] : []))
     let fixed = try shop.scenario("crdt, delta-columns: [stock.units], coordinated: [buy]")
     #expect(try ConflictSearch(fixed).verdict == .holds)
   }

@@ -175,7 +175,7 @@ import Testing
     let (search, text, scenario, run) = try search(overrides)
     let fix: Remedy = try #require(search.remedy)
     #expect(text.contains("The fix removes \(removed)") && search.failures.isEmpty)
-    #expect(fix.alternatives.map(\.needsHomes) == [true])
+    #expect(([fix] + fix.alternatives).count { $0.needsHomes } == 1 && fix.alternatives.count == 1)
     for remedy in [fix] + fix.alternatives {
       let fixed: Scenario = try scenario.changed(by: remedy.overrides(after: run))
       #expect(try Runner.run(fixed, seed: 1).run.verdict == .holds)

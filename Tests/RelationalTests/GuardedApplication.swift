@@ -169,7 +169,9 @@ struct GuardedApplication {
   {
     let keyType = spelling.keys == .text ? "text" : "integer"
     let keys = "{choice: [\((1...3).map { Self.key($0, spelling) }.joined(separator: ", "))]}"
-    var parameters: [(name: String, type: String, values: String)] = [("item", keyType, keys), ("entry", "uuid", "uuid")]
+    var parameters: [(name: String, type: String, values: String)] = [
+      ("item", keyType, keys), ("entry", "uuid", "uuid"),
+    ]
     if [.rarely, .rarelyOther].contains(target) {
       parameters.append(("dice", "integer", "{range: [1, 40]}"))
     }
@@ -254,7 +256,7 @@ struct GuardedApplication {
           "CREATE TABLE \(part)_log (id uuid PRIMARY KEY, item \(keyType), kind integer, at timestamptz, notes text);",
         ] + texts.map(\.function)
       (entries, names) = (entries + texts.map(\.entry), names + transactions.map(\.name))
-      rules.append("{name: \(part), sql: \"\(rule)\"}")
+      rules.append("{name: \(part) rule, sql: \"\(rule)\"}")
     }
     let counters = design == .registers ? [] : parts.map { "\($0.part)_rows.n" }
     let coordinated =

@@ -66,6 +66,18 @@ import Testing
       advice.change == "strategy.delta-columns=[accounts.n]" && advice.search.toCoordinate == [])
   }
 
+  @Test(arguments: [
+    ("n + 1", true), ("CASE WHEN :id = 1 THEN n - 2 ELSE n END", true),
+    ("coalesce(n, 0) + :id", true),
+    ("100 + 10 * :id", false), (":id - 1", false), ("1 - n", false),
+  ])
+  func onlyAnAdditionToAStoredValueIsACounter(value: String, isCounter: Bool) throws {
+    let scenario = try Self.design(
+      "workload.transactions.0.sql='UPDATE accounts SET n = \(value) WHERE id = :id'"
+    ).scenario
+    #expect(scenario.tableWorkload?.addedColumns == (isCounter ? ["accounts.n"] : []))
+  }
+
   @Test(.slow) func aLongSearchSaysSoAndFindsTheSameFix() throws {
     let design = try Self.design(
       "workload.data='INSERT INTO accounts SELECT i, 0 FROM generate_series(1, 21000) i'")

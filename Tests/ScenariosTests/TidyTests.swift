@@ -45,8 +45,9 @@ import Testing
     let files = Self.sources(folder)
     #expect(!files.isEmpty)
     for (path, code) in files {
-      // This hash table returns its rows in the order of their positions, whatever the hashes are.
-      let allowed = path.hasSuffix("/WrittenRows.swift") ? "hashValue" : nil
+      // This hash table returns its rows in the order of their positions, and this log only compares its hashes.
+      let allowed =
+        ["/WrittenRows.swift", "/CallLog.swift"].contains(where: path.hasSuffix) ? "hashValue" : nil
       for word in forbidden where word != allowed {
         #expect(!code.has(word), "\(path) uses \(word)")
       }

@@ -10,8 +10,10 @@ import Testing
   private func shape(_ value: Any) -> String {
     let mirror = Mirror(reflecting: value)
     guard !mirror.children.isEmpty else { return "\(value)" }
-    return mirror.children.filter { !["offset", "range", "parentheses"].contains($0.label) }
-      .map { "\($0.label ?? "")(\(shape($0.value)))" }.joined()
+    return mirror.children.filter {
+      !["offset", "range", "fromRange", "parentheses"].contains($0.label)
+    }
+    .map { "\($0.label ?? "")(\(shape($0.value)))" }.joined()
   }
 
   private func strings(in json: Any) -> [String] {

@@ -238,6 +238,7 @@ struct RunCommand: ParsableCommand {
         "\n"
           + RunReport(shown, replay: replay).lateFixes(width: Terminal.width ?? 80, isColored: $0)
       }
+      // A failing run ends with the line that replays it.
       if let run = shown.first?.run { Terminal.out("  replay: \(replay) --seed \(run.seed)\n") }
     case .text: conclude(report, shown, manySeeds: manySeeds)
     case .json:

@@ -16,6 +16,8 @@ struct KeyedPart: Sendable {
     var columns: [(own: Int, parent: Int)] = []
     /// The columns by which the query finds its rows.
     var searched: [Int] = []
+    /// For each column of the table, whether a change of it can change the part's rows.
+    var readColumns: [Bool] = []
 
     var isDirect: Bool { !direct.contains(nil) }
   }
@@ -91,7 +93,9 @@ struct KeyedPart: Sendable {
         select.items.map(\.expression) + select.groups + (select.distinct ?? [])
         + [select.having].compactMap(\.self)
       let hasLateQueries: Bool = !late.allSatisfy(\.subqueries.isEmpty)
-      if select.having != nil || hasLateQueries, let anchors = try? own.shape(of: select).anchors, !anchors.isEmpty {
+      if select.having != nil || hasLateQueries, let anchors = try? own.shape(of: select).anchors,
+        !anchors.isEmpty
+      {
         return [try best(of: anchors, own, database, cutting(to: select.range))]
       }
       // The rows that pass WHERE can be divided, whatever the query makes of them.
@@ -153,6 +157,11 @@ struct KeyedPart: Sendable {
       else { break }
       order.append(next.use)
       routes.append(next.route)
+    }
+    for index in routes.indices {
+      routes[index].readColumns = database.tables[routes[index].table].columns.enumerated().map {
+        routes[index].direct.contains($0) || links.mayRead($1.name)
+      }
     }
     for (use, route) in zip(order.map { links.uses[$0] }, routes) where !use.isOptional {
       let condition: Range<Int> =

@@ -9,12 +9,19 @@ import Storage
 
 /// A query of `KeyedPart`s, on the rows of some `FinalTables`.
 final class KeyedQuery: StandingQuery {
+  /// A row on a route, with NULL in the columns that the query does not read.
+  struct Change: Sendable, Hashable {
+    let route: Int
+    let row: [Datum]
+  }
+
   /// What is known about the keys of one part.
   struct Keys: Sendable {
     /// Those for which it has rows.
     var open: Set<[Datum]> = []
-    /// The rows that have changed since then, each with its route.
-    var changed: [(route: Int, row: [Datum])] = []
+    /// The rows that have come or gone since then, and how many more of each there are.
+    var changed: [Change] = []
+    var balances: [Change: Int] = [:]
     /// Whether any key can have rows.
     var isUnknown: Bool = false
   }
@@ -80,7 +87,11 @@ final class KeyedQuery: StandingQuery {
   func add(_ row: [Datum], of table: Int, sign: Int) {
     for (index, part) in parts.enumerated() where !keys[index].isUnknown {
       for route in part.routes.indices where part.routes[route].table == table {
-        keys[index].changed.append((route, row))
+        let own: KeyedPart.Route = part.routes[route]
+        let change: Change = Change(
+          route: route, row: row.indices.map { own.readColumns[$0] ? row[$0] : .null })
+        keys[index].changed.append(change)
+        keys[index].balances[change, default: 0] += sign
       }
       if keys[index].changed.count > 100 * Self.mostKeys { keys[index] = Keys(isUnknown: true) }
     }
@@ -114,13 +125,14 @@ final class KeyedQuery: StandingQuery {
 
   /// Tests the keys of the changed rows. Returns false if they are unknown, or too many.
   private func update(_ index: Int, until limit: Int) throws -> Bool {
-    let changed: [(route: Int, row: [Datum])] = keys[index].changed
+    let changed: [Change] = keys[index].changed.filter { keys[index].balances[$0] != 0 }
     var (found, seen): ([[Datum]], Set<[Datum]>) = ([], [])
     // An error leaves the keys unknown.
     let open: Set<[Datum]> = keys[index].open
     keys[index] = Keys(isUnknown: true)
-    for (route, row) in changed {
-      guard work < limit, try addKeys(of: row, on: route, of: parts[index], to: &found, seen: &seen)
+    for change in changed {
+      guard work < limit,
+        try addKeys(of: change.row, on: change.route, of: parts[index], to: &found, seen: &seen)
       else { return false }
     }
     var own: Keys = Keys(open: open)

@@ -51,6 +51,11 @@ struct QueryLinks {
   /// The rows of the enclosing queries, the innermost last.
   private var scopes: [Shape] = []
 
+  /// The names of the columns that the query mentions. Nil if it can read others too.
+  private var mentioned: Set<String>? = []
+
+  func mayRead(_ column: String) -> Bool { mentioned?.contains(folded(column)) ?? true }
+
   init(_ database: UserDatabase) { self.database = database }
 
   private func folded(_ name: String) -> String {
@@ -189,6 +194,7 @@ struct QueryLinks {
       right.anchors = []
     }
     for name in join.using.map({ folded($0.last) }) {
+      mentioned?.insert(name)
       link(
         [left, right].map { side in side.columns.first { $0.name == name }?.origin }, into: targets)
     }
@@ -233,7 +239,11 @@ struct QueryLinks {
     }
     for node in expression?.nodes ?? [] {
       switch node.kind {
-      case .column, .star: break
+      case .column(let path):
+        // An unknown name can stand for a whole row, or for its rowid.
+        if column(node) == nil { mentioned = nil }
+        for name in path.suffix(1).map(folded) { mentioned?.insert(name) }
+      case .star: mentioned = nil
       case .subquery(let query), .exists(let query), .arrayOf(let query): _ = try shape(of: query)
       case .quantified(let symbol, let isAll, let query?):
         let rows: Shape = try shape(of: query)

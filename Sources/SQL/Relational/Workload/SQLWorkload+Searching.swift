@@ -51,39 +51,71 @@ extension SQLWorkload {
 
   package var initialRowCount: Int { database?.rows.reduce(0) { $0 + $1.count } ?? 0 }
 
-  /// The numeric columns, as `table.column`, to which a statement or a trigger assigns a sum or a
-  /// difference.
+  /// The numeric columns, as `table.column`, to which a statement or a routine adds, or from which it subtracts.
   package var addedColumns: [String] {
     let tables = database?.tables ?? []
     var names: [String] = []
-    for case .query(let query) in transactions.flatMap(\.syntax).map(\.kind) {
-      for case .write(let write) in query.nodes.map(\.body) {
-        for (column, value) in write.assignments {
-          guard case .operation(let symbol) = value.kind, symbol == "+" || symbol == "-",
-            let table = tables.table(named: write.table.text).map({ tables[$0] }),
-            let place = table.column(named: column.last), !table.key.contains(place),
-            table.columns[place].affinity != .text
-          else { continue }
-          names.append("\(table.name).\(table.columns[place].name)")
+    for transaction in transactions {
+      for case .query(let query) in transaction.syntax.map(\.kind) {
+        for case .write(let write) in query.nodes.map(\.body) {
+          for (column, value) in write.assignments
+          where value.isAddition(given: transaction.parameters) {
+            guard let table = tables.table(named: write.table.text).map({ tables[$0] }),
+              let place = table.column(named: column.last), !table.key.contains(place),
+              table.columns[place].affinity != .text
+            else { continue }
+            names.append("\(table.name).\(table.columns[place].name)")
+          }
         }
       }
     }
     for tokens in database?.routines ?? [] {
       let words: [String] = tokens.map { $0.isName ? $0.text.lowercased() : $0.key }
-      for (index, word) in words.enumerated() {
-        // `n = n + ...` or `n = posts.n + ...`
-        var rest: [String] = Array(words.dropFirst(index + 1).prefix(5))
-        if rest.count == 5, rest[2] == "." { rest.removeSubrange(1...2) }
-        guard rest.starts(with: ["=", word, "+"]) || rest.starts(with: ["=", word, "-"]) else {
-          continue
+      for (index, word) in words.enumerated() where words.dropFirst(index + 1).first == "=" {
+        // `n = n + ...` or `n = posts.n + ...`, also in a branch of CASE.
+        let value: ArraySlice<String> = words[(index + 1)...]
+        let branches: [Int] =
+          value.dropFirst().first == "case"
+          ? value.prefix { $0 != "end" }.indices.filter { ["then", "else"].contains(words[$0]) }
+          : []
+        let adds: Bool = ([index + 1] + branches).contains { start in
+          var rest: [String] = Array(words.dropFirst(start + 1).prefix(4))
+          if rest.count == 4, rest[1] == "." { rest.removeFirst(2) }
+          return rest.starts(with: [word, "+"]) || rest.starts(with: [word, "-"])
         }
-        for table in tables where words.contains(table.name.lowercased()) {
+        for table in tables where adds && words.contains(table.name.lowercased()) {
           guard let place = table.column(named: word), !table.key.contains(place) else { continue }
           names.append("\(table.name).\(table.columns[place].name)")
         }
       }
     }
     return names.distinct
+  }
+}
+
+extension Syntax.Expression {
+  /// Whether it is a sum or a difference with a stored value, in at least one branch.
+  ///
+  /// - Parameter parameters: The names whose values come from the client.
+  fileprivate func isAddition(given parameters: [String]) -> Bool {
+    switch kind {
+    case .choice: operands.contains { $0.isAddition(given: parameters) }
+    case .operation("+"), .operation("-"): operands.count == 2 && hasStoredTerm(given: parameters)
+    default: false
+    }
+  }
+
+  private func hasStoredTerm(given parameters: [String]) -> Bool {
+    switch kind {
+    case .column, .subquery: true
+    case .parameter(let name): !parameters.contains(name)
+    case .operation("+"), .cast: operands.contains { $0.hasStoredTerm(given: parameters) }
+    case .operation("-"): operands.count == 2 && operands[0].hasStoredTerm(given: parameters)
+    case .call(let call):
+      ["coalesce", "ifnull"].contains(call.name)
+        && operands.first?.hasStoredTerm(given: parameters) == true
+    default: false
+    }
   }
 }
 

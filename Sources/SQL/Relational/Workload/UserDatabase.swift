@@ -9,7 +9,6 @@ import SQLTypes
 import SchemaImport
 import Simulation
 import Storage
-import Support
 import Synchronization
 
 /// A schema with its initial rows.

@@ -32,6 +32,7 @@ final class GroupSearch {
   private static let probeShare: Double = 0.3
   private static let pairsShare: Double = 0.15
   private static let chanceShare: Double = 0.8
+  private static let reorderingShare: Double = 0.45
   private static let sweepShare: Double = 1
   /// The most examples around which further values are chosen.
   private static let mostAnchors: Int = 8
@@ -84,7 +85,7 @@ final class GroupSearch {
     planPasses()
     for (shape, share) in Self.shapes {
       if shape == [1, 1, 1], !findings.rules.isEmpty {
-        reachOtherResults()
+        searchReorderings()
         addAnchoredPasses(&coverage)
         searchSharedRows()
       }
@@ -125,13 +126,40 @@ final class GroupSearch {
   // MARK: Reaching
 
   private func surveyCalls() {
-    survey.runShort(until: limit(Self.surveyShare / 2), visit: findings.check)
+    runShort()
     probe.probeNewExamples(until: limit(Self.probeShare))
     // These runs also wait, if the probes have found a reason to.
-    survey.runShort(until: limit(Self.surveyShare / 2), visit: findings.check)
+    runShort()
     longRun = survey.runLong(until: limit(Self.surveyShare), visit: findings.check)
     probe.probeNewExamples(until: limit(Self.probeShare))
     probe.assignUses()
+  }
+
+  private func runShort() {
+    let limit: Int = limit(Self.surveyShare / 2)
+    survey.runShort(until: { limit }) { attempt, _, _ in
+      attempt.move.map { findings.check($0.next) }
+    }
+  }
+
+  /// Makes serial runs from all that the search has reached, and races the calls that got in each other's way.
+  private func searchReorderings() {
+    var reorderings: Reorderings = Reorderings(runner)
+    var isDone: Bool { findings.isOver || findings.rules.isEmpty }
+    func visit(_ attempt: Attempt, after moves: [Move], from start: SearchState) {
+      for pair in reorderings.pairs(before: attempt, after: moves, from: start) {
+        // The run has not checked its states, and a race must start from one that breaks no rule.
+        findings.check(pair.state)
+        search(pair, share: Self.pairsShare)
+      }
+    }
+    var end: Int = limit(Self.reorderingShare / 2)
+    survey.runShort(until: { isDone ? 0 : end }, mixesDrawnCalls: true, visit: visit)
+    reachOtherResults()
+    end = limit(Self.reorderingShare)
+    survey.runShort(until: { isDone ? 0 : end }, mixesDrawnCalls: true, visit: visit)
+    end = limit(Self.reorderingShare)
+    survey.repeatExamples(until: { isDone ? 0 : end }, visit: visit)
   }
 
   /// Tries harder for the results that no call has had so far.
@@ -158,15 +186,6 @@ final class GroupSearch {
   /// Pairs each example with the calls on its rows, and then the calls that share rows by chance.
   private func searchSharedRows() {
     let races: RaceSearch = passes[0].races
-    func search(_ pairs: @autoclosure () -> SharedRows, share: Double) {
-      guard !findings.isOver, !findings.rules.isEmpty else { return }
-      let all: SharedRows = pairs()
-      for concurrency in concurrencies
-      where concurrency.kind != .failover || findings.rules.contains(where: { $0.responses != nil })
-      {
-        races.search(all, under: concurrency, until: limit(share))
-      }
-    }
     for concurrency in concurrencies
     where group.contains(where: \.drawsRows) && !findings.rules.isEmpty {
       races.searchDrawnRows(
@@ -194,6 +213,15 @@ final class GroupSearch {
         search(
           .around(attempt, in: group, runner), share: Self.pairsShare / 4 / Double(group.count))
       }
+    }
+  }
+
+  private func search(_ pairs: @autoclosure () -> SharedRows, share: Double) {
+    guard !findings.isOver, !findings.rules.isEmpty else { return }
+    let all: SharedRows = pairs()
+    for concurrency in concurrencies
+    where concurrency.kind != .failover || findings.rules.contains(where: { $0.responses != nil }) {
+      passes[0].races.search(all, under: concurrency, until: limit(share))
     }
   }
 

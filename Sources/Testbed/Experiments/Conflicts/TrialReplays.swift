@@ -157,7 +157,7 @@ final class TrialReplays: TrialJudge {
   private func shifts(for trial: ConflictTrial, isSuspect: Bool) -> [Int] {
     guard trial.sides.count == 2, !trial.hasPause else { return [] }
     switch trial.kind {
-    case .overlap: return [2, -2, 4, -4, 1, -1, 3, -3]
+    case .overlap: return isSuspect ? [2, -2, 4, -4, 1, -1, 3, -3] : [3, -3]
     case .merge: return isSuspect && !scheduler.commitsLocally ? [-1, 1, -2, 2] : []
     case .failover: return []
     }

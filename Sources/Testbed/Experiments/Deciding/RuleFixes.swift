@@ -79,7 +79,10 @@ struct RuleFixes {
     attempts.startDesign()
     attempts.budget.workOfRun = FixBudget.work(of: run, workload)
     switch RuleFixes(scenario, workload, after: run, attempts).fix() {
-    case .success(let remedy): return FixSearch(remedy: remedy, failures: attempts.failures)
+    case .success(let remedy):
+      let rest: [Rejection] =
+        attempts.budget.isExhausted ? [Rejection([], FixBudget.exhaustion)] : []
+      return FixSearch(remedy: remedy, failures: attempts.failures + rest)
     case .failure(let last):
       let obstacle: Rejection =
         attempts.budget.isExhausted ? Rejection([], FixBudget.exhaustion) : last

@@ -85,26 +85,26 @@ package struct ConflictReport {
   private var reach: [String] {
     let all: [SearchCoverage.Condition] = search.coverage.conditions
     let open: [SearchCoverage.Condition] = all.filter { $0.onlyResult != nil }
-    // A search does not drive the conditions of a rule that has a conflict.
-    let harmless: Int = search.pairs.isEmpty ? open.count { !$0.isGap } : 0
+    // A search does not drive the conditions of a rule that has a conflict, or of an idle transaction.
+    let isSettled: Bool = search.verdict == .holds && !open.isEmpty
     let whole: String =
       all.count == 1
       ? "the one condition" : all.count == 2 ? "both conditions" : "all \(all.count) conditions"
     let waits: [String] = search.coverage.waits.map { "\($0)" }
-    let prevented: Int = search.coverage.preventions.map(\.transactions).distinct.count
+    let prevented: Int = search.coverage.preventions.count
     let sentences: [String?] = [
       all.isEmpty
         ? nil
         : open.isEmpty
           ? "The search reached \(whole), both ways."
           : "The search reached \(all.count - open.count) of \(Phrase.count(all.count, "condition")) both ways.",
-      harmless == 0
-        ? nil
-        : "\(harmless == open.count ? "For the rest" : "For \(harmless) more"), the other result is beyond this workload's values, or cannot matter to a rule.",
+      isSettled
+        ? "For the rest, the other result is beyond this workload's values, or cannot matter to a rule."
+        : nil,
       waits.isEmpty ? nil : "It also let \(Phrase.list(waits)) pass between calls.",
-      search.coverage.preventions.first.map {
-        "The design prevented \(Phrase.count(prevented, "predicted conflict")). For \(Phrase.list($0.transactions)), \($0.reason.oneLine.cut(to: 120))."
-      },
+      prevented == 0
+        ? nil
+        : "The design prevented \(Phrase.count(prevented, "predicted conflict")), and --details says how.",
     ]
     let text: String = sentences.compactMap(\.self).joined(separator: " ")
     return text.isEmpty ? [] : [text]
@@ -154,11 +154,25 @@ package struct ConflictReport {
     }
     let steps = (conflict.script["script"]?.elements ?? []).map { step -> [String] in
       let line = "  - \(step.flow)"
-      guard line.terminalWidth > width, let last = step.entries.last else { return [line] }
-      return [
-        "  - \(step.without([last.name]).flow.dropLast()),",
-        "     \(last.name): \(last.value.flow)}",
-      ]
+      guard line.terminalWidth > width else { return [line] }
+      var parts: [String] = step.entries.flatMap { entry -> [String] in
+        let own: [String] = entry.value.entries.map {
+          String(Setting(.map([$0])).flow.dropFirst().dropLast())
+        }
+        guard !own.isEmpty else { return ["\(entry.name): \(entry.value.flow)"] }
+        return own.indices.map {
+          ($0 == 0 ? "\(entry.name): {" : "") + own[$0] + ($0 == own.count - 1 ? "}" : "")
+        }
+      }
+      var lines: [String] = ["  - {" + parts.removeFirst()]
+      for part in parts {
+        let fits: Bool =
+          (lines[lines.count - 1] + part).terminalWidth + 3 <= width && !part.hasPrefix("params: {")
+        lines[lines.count - 1] += fits ? ", " + part : ","
+        if !fits { lines.append("     " + part) }
+      }
+      lines[lines.count - 1] += "}"
+      return lines
     }
     let cut = steps.count > Self.mostLines ? steps.count - Self.mostLines + 1 : 0
     let shown =
@@ -174,6 +188,10 @@ package struct ConflictReport {
     func quoted(_ names: [String]) -> String { Phrase.list(names.map { "\"\($0)\"" }) }
     func sentence(_ names: [String], _ text: String) -> String? { names.isEmpty ? nil : text }
     let named: [String] = (counters?.search ?? search).toCoordinate
+    let isOnOneServer: Bool =
+      (search.scenario.strategy.strategy as? any SQLStrategy)?.rowMerging == nil
+      && search.scenario.tableWorkload?.isolationLevels.isEmpty == false
+      && !search.pairs.contains(where: \.needsFault)
     let count: Int = search.coverage.merges
     let merges: String = count == 0 ? "" : "\(Phrase.count(count, "merge")) and "
     let advice: [String?] = [
@@ -186,6 +204,9 @@ package struct ConflictReport {
       sentence(
         named,
         "To coordinate\(counters == nil ? "" : ", with those counters"): \(Phrase.list(named))."),
+      sentence(
+        isOnOneServer ? named : [], "On one server, a lock or a stricter isolation level does that."
+      ),
       sentence(search.free, "No conflict was found for \(Phrase.list(search.free))."),
     ]
     let gaps: [String] = search.gaps.map { gap in

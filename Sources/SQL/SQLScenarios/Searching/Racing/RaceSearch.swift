@@ -22,7 +22,7 @@ final class RaceSearch {
   private var mergedStates: [(state: SearchState, origin: Suspect)] = []
   private var seen: Set<UInt64> = []
   private var homeKeys: [Datum?] = []
-  /// The behaviors of the calls that have been on a side.
+  /// The behaviors of the calls that have met all calls of the walk's focus.
   private(set) var raced: Set<UInt64> = []
   /// Whether a side's second call can be unrelated to its first. With several values for each key,
   /// such sides are most of the work, and a later state has nearly all of their races.
@@ -126,6 +126,9 @@ final class RaceSearch {
     _ concurrency: Concurrency, limit: Int
   ) -> Bool {
     guard let choices = rest.first else {
+      if chosen.count == 2 {
+        raced.formUnion(chosen.filter { $0.moves.count == 1 }.map { $0.moves[0].trace.behavior })
+      }
       examine(chosen, from: start, concurrency)
       return true
     }
@@ -165,7 +168,6 @@ final class RaceSearch {
     // After a failover, the tables are those of one side.
     if concurrency.kind == .failover { rules.removeAll { $0.responses == nil } }
     let stale: [SearchedRule] = rules.filter { $0.isStale(in: start.state) }
-    if isPair { raced.formUnion(moves.map(\.trace.behavior)) }
     let isProbed: Bool =
       isPair && (sides[0].writes & sides[1].uses | sides[1].writes & sides[0].uses) != 0
     runner.work += 1

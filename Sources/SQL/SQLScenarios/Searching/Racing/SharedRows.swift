@@ -20,6 +20,10 @@ struct SharedRows {
   /// The rarest kinds of pair come first.
   private(set) var pairs: [(Move, CallPlan)] = []
 
+  init(_ move: Move, with plan: CallPlan, on state: SearchState) {
+    (self.state, pairs) = (state, [(move, plan)])
+  }
+
   /// - Parameters:
   ///   - moves: Calls on the state.
   ///   - anchors: The number of first moves of which one must be in each pair.

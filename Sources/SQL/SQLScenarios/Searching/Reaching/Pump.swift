@@ -95,16 +95,8 @@ struct Pump {
     let positions: [Int] = others + kept.reversed()
     var pump: Pump = Pump(kind: .cycling, start: start, calls: calls) { [calls] number in
       let value: Datum = domain.values(at: positions[number])[0]
-      let earlier: [Call] = calls.dropLast().map { plan, caller in
-        let followers: [Int] = plan.transaction.choices.filter {
-          let own: SearchedParameter = plan.transaction.domains[$0]
-          return own.sharesValues && own.values(at: plan.positions[$0]) == original
-        }
-        let changed: CallPlan = followers.reduce(plan) { changed, place in
-          plan.transaction.domains[place].position(of: value).map { changed.with($0, at: place) }
-            ?? changed
-        }
-        return (changed, caller)
+      let earlier: [Call] = calls.dropLast().map {
+        ($0.plan.replacing(original, by: value), $0.caller)
       }
       return earlier + [(subject.with(positions[number], at: place), calls[calls.count - 1].caller)]
     }

@@ -30,7 +30,7 @@ final class Reach {
   private static let mostExamples: Int = 16
 
   var sites: [Site] = []
-  /// For each behavior, the call with the fewest calls before it.
+  /// For each behavior, the call with the fewest calls before it. Also each call that gave a test a new result.
   private(set) var examples: [Attempt] = []
   /// The examples that `takeNewExample` has not returned yet.
   private var new: ArraySlice<Attempt> = []
@@ -66,7 +66,9 @@ final class Reach {
       sites[site].results |= reading.results
       if isChecked { sites[site].checkedResults |= reading.results }
     }
-    if let place = places[attempt.trace.behavior] {
+    if isNew, places[attempt.trace.behavior] != nil {
+      examples.append(attempt)
+    } else if let place = places[attempt.trace.behavior] {
       if attempt.state.length < examples[place].state.length { examples[place] = attempt }
     } else if isNew || counts[attempt.call.transaction, default: 0] < Self.mostExamples {
       counts[attempt.call.transaction, default: 0] += 1

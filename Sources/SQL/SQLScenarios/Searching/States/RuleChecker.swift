@@ -126,7 +126,7 @@ final class RuleChecker {
       ? tables.query(sql, limit: Invariant.mostRows, explains: false)
       : tables.result(ofRule: sql, limit: Invariant.mostRows)
     runner.work +=
-      6 + result.work / 5 + (purpose == .responses ? 40 + 5 * state.responses.count : 0)
+      6 + result.work / 3 + (purpose == .responses ? 40 + 5 * state.responses.count : 0)
     if rule.startsEmpty, result.rows == [["NULL"]] { return false }
     let (validity, unknown): (Validity, String?) = invariant.check(result.rows)
     rule.obstacle = rule.obstacle ?? unknown

@@ -27,6 +27,17 @@ struct CallPlan {
       luck: luck ?? self.luck)
   }
 
+  /// The same call with another value for each key that has some values.
+  func replacing(_ original: [Datum], by value: Datum) -> CallPlan {
+    transaction.choices.reduce(self) { plan, place in
+      let domain: SearchedParameter = transaction.domains[place]
+      guard domain.sharesValues, domain.values(at: positions[place]) == original else {
+        return plan
+      }
+      return domain.position(of: value).map { plan.with($0, at: place) } ?? plan
+    }
+  }
+
   /// The same call with the next value of one parameter, or else the previous one.
   func nudged(at place: Int) -> CallPlan {
     let isLast: Bool = positions[place] == transaction.domains[place].count - 1
