@@ -50,7 +50,7 @@ STATEMENTS = [
     "DELETE FROM t WHERE id = {n} AND (SELECT count(*) FROM t) > 1",
 ]
 LEVELS = ["read committed", "repeatable read", "serializable"]
-# PostgreSQL may choose either of two symmetric victims, so the rows are compared without their keys.
+# PostgreSQL may choose either of two equal victims, so the rows are compared without keys.
 QUERY = "SELECT x FROM t ORDER BY x"
 
 

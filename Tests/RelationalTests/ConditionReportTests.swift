@@ -96,6 +96,18 @@ import Testing
     #expect(try ConflictSearch(scenario).conflicts.map(\.transactions) == [["finish"]])
   }
 
+  /// Each call moves the stored time, which then seems to approach the clock.
+  @Test(.slow) func aRenewalApproachesNoGuard() throws {
+    let scenario = try Self.scenario(
+      schema:
+        "CREATE TABLE lease (id integer PRIMARY KEY, ends timestamptz); CREATE TABLE log (id uuid PRIMARY KEY);",
+      params: "entry: uuid",
+      sql:
+        "INSERT INTO lease VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET ends = greatest(lease.ends, now()); INSERT INTO log VALUES (:entry); UPDATE stock SET n = 1"
+    )
+    #expect(try ConflictSearch(scenario).verdict == .holds)
+  }
+
   /// Two calls of different homes meet on one of 300 rows only by chance.
   @Test(.slow) func rowsThatRandomChoosesAreFound() throws {
     let scenario = try Self.scenario(

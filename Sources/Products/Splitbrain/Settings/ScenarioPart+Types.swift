@@ -546,14 +546,15 @@ extension ScenarioPart {
 
     /// Creates the map. An omitted key has its default.
     /// - Parameters:
-    ///   - by: For each routed transaction, the parameter that selects its region. An integer selects the region at that index, modulo the number of regions, and other values are hashed.
+    ///   - by: For each routed transaction, the parameter that selects its region. An integer selects the region at that index, modulo the number of regions, and other values are hashed. The name of a region sends all its calls there.
     ///   - failover: The time after which the keys of an unreachable home move to the next region, without fencing (default: they never move).
+    ///   - keys: The homes of single keys, such as {7: eu-west-1}.
     ///   - local: The share of the routed calls that come from their home region.
     public init(
-      by: Setting, failover: Duration? = nil, local: Ratio? = nil
+      by: Setting, failover: Duration? = nil, keys: String? = nil, local: Ratio? = nil
     ) {
       setting = Setting(omittingNil: [
-        "by": by, "failover": failover, "local": local
+        "by": by, "failover": failover, "keys": keys, "local": local
       ])
     }
   }
@@ -1298,16 +1299,22 @@ extension ScenarioPart {
     ///   - key: With op, the name of the key (default: 0).
     ///   - op: With a key-value workload, the operation to run instead of a drawn one: read, write, cas, insert, remove, add, append.
     ///   - params: The values of that transaction's parameters; the others are drawn.
+    ///   - pauseAfter: With an isolation level, the number of statements after which the call waits for resume-at.
+    ///   - randomSeed: Selects the call's random numbers, whatever the run's seed.
+    ///   - resumeAt: The time at which a call goes on after pause-after.
+    ///   - skip: The time by which now() jumps ahead just before this call, for good and in every region (default: 0s).
     ///   - sql: With a SQL workload, the statements of the transaction.
     ///   - transaction: With a SQL workload, the name of one of its transactions.
     ///   - value: With op, the integer or text to write, insert, remove or append, or the amount to add.
     public init(
       client: String, arrival: Int? = nil, at: Duration? = nil, draw: Int? = nil, expected: String? = nil, key: String? = nil,
-      op: String? = nil, params: Setting? = nil, sql: String? = nil, transaction: String? = nil, value: String? = nil
+      op: String? = nil, params: Setting? = nil, pauseAfter: Int? = nil, randomSeed: Int? = nil, resumeAt: Duration? = nil,
+      skip: Duration? = nil, sql: String? = nil, transaction: String? = nil, value: String? = nil
     ) {
       setting = Setting(omittingNil: [
         "client": client, "arrival": arrival, "at": at, "draw": draw, "expected": expected, "key": key, "op": op,
-        "params": params, "sql": sql, "transaction": transaction, "value": value
+        "params": params, "pause-after": pauseAfter, "random-seed": randomSeed, "resume-at": resumeAt, "skip": skip, "sql": sql,
+        "transaction": transaction, "value": value
       ])
     }
   }

@@ -10,7 +10,7 @@ package struct CounterAdvice: Sendable {
   package let change: String
   /// The search with that change.
   package let search: ConflictSearch
-  /// The product of the design's preset, if that has no counters.
+  /// The design's preset, if its product has no counters.
   package let replacedProduct: String?
 
   /// Returns nil unless counters remove a conflict.
@@ -35,9 +35,7 @@ package struct CounterAdvice: Sendable {
       })
     else { return nil }
     self.search = search
-    replacedProduct = (scenario.presetUse?.preset).flatMap {
-      $0.rules.counters == nil ? $0.product : nil
-    }
+    replacedProduct = scenario.presetUse.flatMap { $0.preset.rules.counters == nil ? $0.name : nil }
   }
 }
 

@@ -8,11 +8,10 @@ final class FixBudget {
   static let exhaustion: String = "the search has used up its budget"
 
   /// In the units of the search for conflicts. That is about 2 CPU seconds, and about 40 for each design.
-  private static let shortWork: Int = 350_000
+  private static let shortWork: Int = 400_000
   private static let mostWork: Int = 6_000_000
-  private static let workPerEvent: Int = 4
-  /// For the checks of the states that a call leaves in the regions.
-  private static let workPerCall: Int = 100
+  /// For a call's own work, and for the checks of the states that it leaves in the regions.
+  private static let workPerCall: Int = 20
 
   /// The changes of the present design that have run.
   private(set) var tried: [[String]] = []
@@ -28,7 +27,7 @@ final class FixBudget {
   init(whenLong: ((_ tried: Int) -> Void)?) { self.whenLong = whenLong }
 
   static func work(of run: Run, _ workload: any TableWorkload) -> Int {
-    workPerEvent * run.events + workload.workOfLoading + run.history.count * workPerCall
+    run.events + workload.workOfLoading + run.history.count * workPerCall
   }
 
   /// A short search has one thread, so that the same work ends it on every machine.

@@ -23,7 +23,7 @@ package struct Remedy: Sendable {
   package internal(set) var localRun: Run?
   /// The region to which the application must send some transactions, whatever their keys.
   package internal(set) var writingRegion: String?
-  /// The product of the design's preset, if that does not offer these changes.
+  /// The design's preset, if its product does not offer these changes.
   package internal(set) var replacedProduct: String?
 
   /// Whether the application must run a transaction again after a serialization failure.

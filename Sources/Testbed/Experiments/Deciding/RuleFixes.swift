@@ -182,7 +182,7 @@ struct RuleFixes {
       var remedy: Remedy = found
       remedy.removals = plan.replacement?.removals ?? []
       remedy.writingRegion = plan.writingRegion
-      remedy.replacedProduct = isOffered(plan) ? nil : scenario.presetUse?.preset.product
+      remedy.replacedProduct = isOffered(plan) ? nil : scenario.presetUse?.name
       return remedy
     }
   }

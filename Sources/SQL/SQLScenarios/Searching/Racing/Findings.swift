@@ -139,7 +139,8 @@ final class Findings {
 
   func report(_ found: Suspect, breaking broken: [SearchedRule]) {
     let signature: [Int] =
-      found.signature(runner) + broken.map { rule in rules.firstIndex { $0 === rule } ?? 0 }
+      found.signature(runner) + found.circumstances(runner)
+      + broken.map { rule in rules.firstIndex { $0 === rule } ?? 0 }
     guard tries[signature, default: 0] < Self.mostTries else { return }
     tries[signature, default: 0] += 1
     let suspect: Suspect = shortened(found, breaking: broken)

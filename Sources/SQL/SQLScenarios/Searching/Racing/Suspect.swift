@@ -42,6 +42,18 @@ struct Suspect {
     return signature + [-2] + kinds.distinct.sorted() + [-3] + later.map(\.call.transaction)
   }
 
+  /// What else can decide whether a design prevents it: the results of the conditions, and the tables
+  /// of the rows that its first two sides both use, and so may lock.
+  func circumstances(_ runner: CallRunner) -> [Int] {
+    guard concurrency.kind == .overlap else { return [] }
+    let rows: [Set<Key>] = sides.map { Set($0.moves.flatMap(\.trace.rows)) }
+    let shared: [Int] = rows[0].intersection(rows[min(1, rows.count - 1)]).map {
+      runner.initialRow($0).table
+    }
+    return order.map { Int(truncatingIfNeeded: $0.move.trace.behavior) }.sorted()
+      + shared.distinct.sorted()
+  }
+
   /// Returns the states after the same calls, if one side runs after the other.
   func serialStates(_ runner: CallRunner) -> [SearchState] {
     [sides, sides.reversed()].map { sides in

@@ -11,8 +11,8 @@ import Simulation
 
 /// The way of one pump to the guards.
 struct GuardDrive {
-  /// A test whose margin shrinks, and the number of rounds after which it would be used up.
-  typealias Approach = (site: Int, rounds: Double)
+  /// A test whose margin shrinks, the number of rounds after which it would be used up, and what is left.
+  typealias Approach = (site: Int, rounds: Double, margin: Double)
 
   /// The most calls before a guard. A longer script would not fit into a command line.
   static let mostCalls: Int = 1_200
@@ -63,10 +63,16 @@ struct GuardDrive {
       let watch: Watch = Watch(observers, after: last, runner)
       let (before, after) = (watch.observe(states[ends[from]]), watch.observe(last))
       let hasChanged: Bool = addStarts(from: from, watching: approaches.map(\.site), watch)
-      let earlier: [Int] = approaches.map(\.site)
+      let earlier: [Approach] = approaches
       approaches = self.approaches(from: before, to: after, rounds: ends.count - 1 - from)
       // Drawn calls move a margin by chance too, but not in every window.
-      if pump.kind == .drawn, from > 0 { approaches.removeAll { !earlier.contains($0.site) } }
+      if pump.kind == .drawn, from > 0 {
+        approaches.removeAll { !earlier.map(\.site).contains($0.site) }
+      }
+      // A stored time that follows the clock comes nearer in every window, and is never any nearer at its end.
+      approaches.removeAll { own in
+        earlier.contains { $0.site == own.site && $0.margin == own.margin }
+      }
       guard goesOn else { return pump.kind == .drawn ? () : addStarts(before: states.count - 1) }
       if pump.isThorough, from == 0 || hasChanged || rounds > expected ?? .max {
         expected = extrapolation(watch, approaches)?.rounds.map { rounds + $0 }
@@ -130,7 +136,7 @@ struct GuardDrive {
             takesRows && !(reading.condition.kind == .order && to.least < from.least)
           guard let distance = distances.min(), !isConsumed || distance <= Self.mostConsumedRows
           else { continue }
-          found.append((site, distance))
+          found.append((site, distance, to.least + to.sum))
         }
       }
     }
