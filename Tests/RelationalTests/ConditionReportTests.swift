@@ -103,7 +103,7 @@ import Testing
         "CREATE TABLE lease (id integer PRIMARY KEY, ends timestamptz); CREATE TABLE log (id uuid PRIMARY KEY);",
       params: "entry: uuid",
       sql:
-        "INSERT INTO lease VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET ends = greatest(lease.ends, now()); INSERT INTO log VALUES (:entry); UPDATE stock SET n = 1"
+        "INSERT INTO lease VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET ends = greatest(lease.ends, now()); INSERT INTO log VALUES (:entry); UPDATE stock SET n = n + 1"
     )
     #expect(try ConflictSearch(scenario).verdict == .holds)
   }

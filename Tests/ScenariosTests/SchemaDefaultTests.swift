@@ -76,6 +76,14 @@ import Testing
         text("raft", "workload: {kind: \($0.name)}")
       }
       + Self.extras.map { text("raft", $0) } + [text("multi-writer", Self.linkRunbook)]
+      + [
+        text(
+          "raft",
+          """
+          workload: {kind: sql, schema: CREATE TABLE t (id integer), transactions: [{name: add, sql: INSERT INTO t VALUES (1)}]}
+          script: [{at: 1s, client: a/0, transaction: add}]
+          """)
+      ]
     return try generated.flatMap { try Scenario.load(Array($0.utf8), file: "test.yaml") }
       + ShippedScenario.all.flatMap { try Scenario.load($0.bytes, file: $0.path) }
   }

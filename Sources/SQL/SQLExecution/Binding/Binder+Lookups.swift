@@ -79,7 +79,8 @@ extension Binder {
       if !isByKey { scannedTables.append(table) }
       // A join key reads the table once, and a range from other rows would read it for each of them.
       let hasJoinKey: Bool =
-        usable.allSatisfy(\.dependencies.isEmpty) && keys.contains { $0.finds(slot, pending: pending) }
+        usable.allSatisfy(\.dependencies.isEmpty)
+        && keys.contains { $0.finds(slot, pending: pending) }
       let limits: [ColumnBound] = bounds.filter {
         !Self.usable([$0.limit], for: slot, pending: pending).isEmpty
           && (!hasJoinKey || $0.limit.dependencies.isEmpty)

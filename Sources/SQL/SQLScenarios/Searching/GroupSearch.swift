@@ -388,6 +388,13 @@ final class GroupSearch {
     conditions.unreached += drive.unreached.map {
       ($0.site, $0.calls, pump.calls.map(\.plan.transaction))
     }
+    // The pump's own call is the likeliest to race at its guard, so its pairs do not wait for a share of the walk's work.
+    for start in drive.starts.distinct(by: \.state.fingerprint) where pump.isThorough {
+      guard let (plan, caller) = pump.calls.last else { break }
+      search(
+        .around(runner.run(plan, by: caller, on: start.state), in: group, runner),
+        share: Self.pairsShare / 8)
+    }
     return drive.starts
   }
 

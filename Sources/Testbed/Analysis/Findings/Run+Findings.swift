@@ -22,8 +22,10 @@ extension Run {
     context.service = service
     if isSimulated, sql?.levels.isEmpty == true {
       let load: Setting? = origin.first?.source["workload"]
+      // A setting for one variant would be refused for the others.
       let canOverlap: Bool =
-        origin.first?.strategy.strategy.sqlEngineOptions?.interleavesTransactions == true
+        variant == nil
+        && origin.first?.strategy.strategy.sqlEngineOptions?.interleavesTransactions == true
         && load?["dialect"]?.scalarText == "postgresql"
       let delay: String =
         load?["statement-delay"]?.seconds ?? 0 > 0 ? ", and leaves out statement-delay" : ""
