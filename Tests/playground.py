@@ -118,7 +118,8 @@ def files(page: Page, expect: Expect, tool: str, work: Path) -> None:
         "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(work)}
     )
     page.find("#export").click()
-    page.until((work / "report.html").exists)
+    # The browser can create an empty file before its download ends.
+    page.until(lambda: (work / "report.html").exists() and (work / "report.html").stat().st_size)
     same = (work / "report.html").read_text() == (work / "expected.html").read_text()
     expect(same, "play: the export is the page of the command that is shown")
 

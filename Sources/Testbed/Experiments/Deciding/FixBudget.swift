@@ -7,7 +7,7 @@ import ScenarioFile
 final class FixBudget {
   static let exhaustion: String = "the search has used up its budget"
 
-  /// In the units of the search for conflicts. That is about 2 CPU seconds, and about 40 for each design.
+  /// In the units of the search for conflicts. That is about 2 CPU seconds, and about 30 for each design.
   private static let shortWork: Int = 400_000
   private static let mostWork: Int = 6_000_000
   /// For a call's own work, and for the checks of the states that it leaves in the regions.

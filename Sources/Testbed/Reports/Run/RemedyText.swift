@@ -42,8 +42,9 @@ extension Remedy {
       ?? (needsHomes ? "The application must send each call to the home of its key." : nil)
     let ifLocal: String? = localRun.map { run in
       let score: DesignScore = DesignScore(run)
+      let recovery: String = score.hasFaults ? ", and the RTO \(score.recoveryCell.text)" : ""
       return
-        "If every call came from its home, \(score.availabilityCell.text) would be available, with a write p99 of \(score.cell(.writeP99).text)."
+        "If every call came from its home, the write p99 would be \(score.cell(.writeP99).text)\(recovery)."
     }
     return [
       routing, ifLocal,
