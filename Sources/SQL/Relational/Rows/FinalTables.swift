@@ -180,6 +180,7 @@ package final class FinalTables {
       startFollowing(sql, whole: initial, limit: limit)
     }
     cache.sandbox.allow(steps: Sandbox.databaseSteps)
+    // After an error the whole query runs, and reports it if the result depends on it.
     if let (query, whole) = standing[sql],
       let found = try? query.rows(limit: limit, wholeWork: whole.work)
     {

@@ -13,7 +13,7 @@ package struct CounterAdvice: Sendable {
   /// The design's preset, if its product has no counters.
   package let replacedProduct: String?
 
-  /// Returns nil unless counters remove a conflict.
+  /// Returns nil unless counters remove a conflict, and leave no further rule unknown.
   package init?(after found: ConflictSearch, isInterrupted: @escaping () -> Bool = { false }) {
     let scenario: Scenario = found.scenario
     guard found.pairs.contains(where: \.isConcurrent),
@@ -27,11 +27,9 @@ package struct CounterAdvice: Sendable {
     change = "strategy.\(option.name)=\(option.value.flow)"
     guard let changed = try? scenario.changed(by: [change]),
       let search = try? ConflictSearch(changed, for: .expectations, isInterrupted: isInterrupted),
+      search.undecided.allSatisfy(found.undecided.contains),
       found.conflicts.contains(where: { old in
-        search.verdict(on: old.check) != .unknown
-          && !search.conflicts.contains {
-            $0.check == old.check && $0.transactions == old.transactions
-          }
+        !search.conflicts.contains { $0.check == old.check && $0.transactions == old.transactions }
       })
     else { return nil }
     self.search = search

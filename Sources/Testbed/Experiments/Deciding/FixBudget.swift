@@ -52,7 +52,7 @@ final class FixBudget {
     spent += work
   }
 
-  /// Notes work that is under way.
+  /// Notes the work of a search that has not ended yet.
   func expect(_ work: Int) {
     guard !isLong, spentEarlier + spent + work > Self.shortWork else { return }
     isLong = true

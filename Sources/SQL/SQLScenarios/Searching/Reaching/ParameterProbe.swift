@@ -22,7 +22,7 @@ struct ParameterProbe {
     }
   }
 
-  /// A parameter with at most so many values gets all of them.
+  /// The most values that a parameter can have, if all of them are to be tried.
   private static let fewValues: Int = 16
   /// The number of other random streams that a call gets, if its tests see random numbers.
   private static let lucks: Int = 32
