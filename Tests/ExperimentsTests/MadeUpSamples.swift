@@ -16,6 +16,7 @@ extension Sample {
       CheckRecord(
         name: name, subject: subject, role: .other, basis: .observed, expectation: "",
         verdict: verdict, outcome: broken.contains(name) ? .violated : .holds, explanation: "",
+        detail: "",
         reading: Reading(value: nil, distance: 0, message: ""))
     }
     let unstated = broken.filter { name in !verdicts.contains { $0.name == name } }

@@ -94,7 +94,9 @@ public struct Verdict: Sendable {
   /// The total number of anomalies, including those that were not retained.
   public var anomalyCount: Int
   /// A one-line summary of the result.
-  public var explanation: String
+  public var explanation: String { didSet { detail = explanation } }
+  /// The explanation without its opening, which names the first anomaly or says that nothing was checked.
+  package private(set) var detail: String
   /// The checker's statistics, which `explanation` also describes.
   public var counts: [Count]
   /// Whether the verdict is unknown only because there was nothing to check.
@@ -125,16 +127,20 @@ public struct Verdict: Sendable {
       validity = .violated
       let others = self.anomalyCount > 1 ? " and \(self.anomalyCount - 1) more" : ""
       let figures = counts.isEmpty || summary.isEmpty ? "" : "; total: \(summary)"
-      explanation = "\(first.name)\(others): \(first.conclusion ?? summary)\(figures)"
+      detail = (first.conclusion ?? summary) + figures
+      explanation = "\(first.name)\(others): \(detail)"
     } else if let unknown {
       validity = .unknown
+      detail = unknown
       explanation = unknown
     } else if judged == 0 {
       validity = .unknown
       isVacuous = true
-      explanation = summary.isEmpty ? "nothing was checked" : "nothing was checked: \(summary)"
+      detail = summary.isEmpty ? "nothing was checked" : summary
+      explanation = summary.isEmpty ? detail : "nothing was checked: \(summary)"
     } else {
       validity = .holds
+      detail = summary
       explanation = summary
     }
   }

@@ -41,6 +41,14 @@ public struct Check: Sendable {
   public let outcome: Validity
   /// Why it matters to the user.
   package var role: RunFindings.Role = .other
+  /// Describes the operation that the preset lacks and its product has, if that made the verdict unknown.
+  var lackedOperation: String?
+
+  /// The verdict's explanation, for a sentence that already names the check.
+  package var detail: String {
+    let opensWithName: Bool = verdict.anomalyCount == 1 && verdict.anomalies.first?.name == name
+    return opensWithName ? verdict.detail : verdict.explanation
+  }
 }
 
 /// The arguments of `splitbrain run`, besides the variant and the seed.

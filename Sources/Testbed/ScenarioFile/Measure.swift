@@ -57,7 +57,7 @@ public struct Measure: Sendable, Hashable {
   }
 
   /// Whether it is measured before the first fault.
-  package var isOfNormalOperation: Bool { prerequisite == .cost || name.hasPrefix("steady-") }
+  package var isOfNormalOperation: Bool { prerequisite == .cost || percentile?.isSteady == true }
 
   public static func == (left: Measure, right: Measure) -> Bool { left.name == right.name }
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }

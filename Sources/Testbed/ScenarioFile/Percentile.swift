@@ -9,15 +9,18 @@ package struct Percentile: Sendable {
   package private(set) var isRead: Bool?
   /// Whether it includes the wait for an idle client.
   package private(set) var includesWait: Bool = false
+  /// Whether it covers only the requests before the first fault.
+  private(set) var isSteady: Bool = false
 
   fileprivate static let byMetric: [String: Percentile] = [
     "p50": Percentile(percent: 50), "p95": Percentile(percent: 95), "p99": Percentile(percent: 99),
     "max": Percentile(percent: 100), "read-p99": Percentile(percent: 99, isRead: true),
     "write-p99": Percentile(percent: 99, isRead: false),
     "response-p99": Percentile(percent: 99, includesWait: true),
-    "steady-p50": Percentile(percent: 50), "steady-p99": Percentile(percent: 99),
-    "steady-read-p99": Percentile(percent: 99, isRead: true),
-    "steady-write-p99": Percentile(percent: 99, isRead: false),
+    "steady-p50": Percentile(percent: 50, isSteady: true),
+    "steady-p99": Percentile(percent: 99, isSteady: true),
+    "steady-read-p99": Percentile(percent: 99, isRead: true, isSteady: true),
+    "steady-write-p99": Percentile(percent: 99, isRead: false, isSteady: true),
   ]
 
   /// The number of requests of which three are expected beyond the percentile. With fewer, all of

@@ -66,17 +66,16 @@ extension Judge {
     let needsFreshReads: Bool =
       isOfData && check.verdict.validity == .holds
       && Self.sessions.contains(Guarantee(rawValue: check.name))
-    guard
-      let reason = clocks ?? (isOfData ? unmodelledMerges : nil)
-        ?? (needsFreshReads ? lackedStaleReads : nil)
-        ?? (isBrokenRule ? lackedOperation : nil)
-    else { return check }
+    let otherLimit: String? =
+      clocks ?? (isOfData ? unmodelledMerges : nil) ?? (needsFreshReads ? lackedStaleReads : nil)
+    let lacked: String? = otherLimit == nil && isBrokenRule ? lackedOperation : nil
+    guard let reason = otherLimit ?? lacked else { return check }
     let verdict = Verdict(checker: check.name, judged: 0, anomalies: [], unknown: reason)
     let isExpected = check.basis == .expected
     return Check(
       name: check.name, subject: check.subject, basis: isExpected ? .expected : .observed,
       expectation: isExpected ? check.expectation : "", verdict: verdict,
-      outcome: isExpected ? .unknown : .holds)
+      outcome: isExpected ? .unknown : .holds, lackedOperation: lacked)
   }
 }
 

@@ -78,9 +78,7 @@ extension Judge {
     evidence.lacksClients =
       scenario.workload.load.rate != nil && scenario.script == nil
       && (measures.hasBacklog || service.lacksClients && scenario.cell?.failure == nil)
-    evidence.lackedOperation = lackedOperation.flatMap { reason in
-      checks.contains { $0.verdict.explanation.contains(reason) } ? reason : nil
-    }
+    evidence.lackedOperation = checks.compactMap(\.lackedOperation).first
     for guarantee in Self.sessions { evidence.lackedReads[guarantee.rawValue] = lackedStaleReads }
     evidence.busiestTier = busiestTier?.load
     evidence.promises = unmodelledClocks == nil ? promised.union(implied) : []

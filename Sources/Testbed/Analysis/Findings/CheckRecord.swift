@@ -16,6 +16,8 @@ package struct CheckRecord: Sendable {
   /// Whether the verdict is the one that was promised or expected.
   package private(set) var outcome: Validity
   package let explanation: String
+  /// See `Check.detail`.
+  let detail: String
   package let reading: Reading
   /// Whether the checker found nothing to check.
   private(set) var isEmpty: Bool = false
@@ -38,6 +40,7 @@ package struct CheckRecord: Sendable {
     (name, subject, role, basis) = (check.name, check.subject, check.role, check.basis)
     (expectation, outcome) = (check.expectation, check.outcome)
     (verdict, explanation) = (check.verdict.validity, check.verdict.explanation)
+    detail = check.detail
     isEmpty = check.verdict.judged == 0
     let conclusion = check.subject == .guarantee ? check.verdict.anomalies.first?.conclusion : nil
     let own = verdict == .unknown ? nil : check.verdict.reading
@@ -47,7 +50,8 @@ package struct CheckRecord: Sendable {
 
   package init(
     name: String, subject: Check.Subject, role: RunFindings.Role, basis: Check.Basis,
-    expectation: String, verdict: Validity, outcome: Validity, explanation: String, reading: Reading
+    expectation: String, verdict: Validity, outcome: Validity, explanation: String, detail: String,
+    reading: Reading
   ) {
     self.name = name
     self.subject = subject
@@ -57,6 +61,7 @@ package struct CheckRecord: Sendable {
     self.verdict = verdict
     self.outcome = outcome
     self.explanation = explanation
+    self.detail = detail
     self.reading = reading
   }
 

@@ -147,7 +147,7 @@ package struct RunFindings: Sendable {
     checks.filter { $0.subject == .figure && !$0.isWaived }.map {
       Limit(
         name: $0.name, text: "\($0.name) \($0.expectation)", verdict: $0.outcome,
-        detail: String($0.explanation.trimmingPrefix("\($0.name): ")))
+        detail: $0.detail)
     }
   }
 

@@ -28,15 +28,11 @@ package struct ExpectationsAfterFix {
         check.outcome == .violated || check.outcome == .unknown && before != .unknown
       else { continue }
       let result: String = check.outcome == .violated ? "fails" : "cannot be checked"
+      let reason: String = check.verdict.isVacuous ? check.verdict.detail : check.detail
       unmet.append(
         "Your expectation \(check.name) \(expectation.text) stays, and \(result): "
-          + "\(Self.reason(for: check).oneLine.cut(to: 120)).")
+          + "\(reason.oneLine.cut(to: 120)).")
     }
-  }
-
-  private static func reason(for check: Check) -> String {
-    let text: Substring = check.verdict.explanation.trimmingPrefix("\(check.name): ")
-    return String(text.trimmingPrefix("nothing was checked: "))
   }
 }
 

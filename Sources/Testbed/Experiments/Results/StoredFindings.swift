@@ -125,10 +125,12 @@ package struct StoredFindings {
     var verdict: Validity = Validity(rawValue: check.verdict) ?? .unknown
     // Releases before 0.9.0 stored `holds` for a rule that broke and then healed.
     if reading.course == .healed { verdict = .violated }
+    // Files store only the whole explanation.
+    let detail: String = String(check.explanation.trimmingPrefix("\(check.name): "))
     return CheckRecord(
       name: check.name, subject: subject(of: check), role: Self.role(of: check, basis),
       basis: basis, expectation: check.expectation, verdict: verdict, outcome: check.outcome,
-      explanation: check.explanation, reading: reading)
+      explanation: check.explanation, detail: detail, reading: reading)
   }
 
   private static func reading(of check: StoredCheck) -> Reading {
