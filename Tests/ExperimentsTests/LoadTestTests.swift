@@ -71,7 +71,7 @@ import Testing
         cost: {scale: \(scale)}
         """)[0]
       let items = try Runner.run(scenario, seed: 1, .forDecisions).run.bill?.items ?? []
-      return items.filter { $0.kind == "egress" }.reduce(0) { $0 + $1.quantity }
+      return items.filter { $0.kind == .egress }.reduce(0) { $0 + $1.quantity }
     }
     #expect(abs(bills[0] / bills[1] - 1) < 0.05, "\(bills)")
   }

@@ -13,6 +13,7 @@ import Traffic
 public struct Bill: Sendable {
   /// One thing that is paid for.
   public struct Item: Sendable {
+    package let kind: Kind
     /// "egress us-east-1 -> eu-west-1".
     public let name: String
     /// How much of it: a month, or in an incident more than usual.
@@ -33,8 +34,6 @@ public struct Bill: Sendable {
     /// The share by which it may be off by chance. It is 0 unless the item is metered.
     var samplingError: Double = 0
 
-    /// The name without its regions, such as "storage".
-    package var kind: String { String(name.prefix { $0 != " " }) }
     /// Dollars; nil if it is not priced.
     public var dollars: Double? { price.map { quantity * $0.dollars } }
   }
@@ -148,7 +147,7 @@ public struct Bill: Sendable {
 
   /// Whether the difference between two bills is within its own error. The error of what both bills have cancels.
   package func ties(with other: Bill) -> Bool {
-    func group(_ item: Item) -> String { "\(item.kind) \(item.unit) \(item.sharedError)" }
+    func group(_ item: Item) -> String { "\(item.kind.title) \(item.unit) \(item.sharedError)" }
     let error = (items + other.items).map(group).distinct.reduce(0.0) { error, name in
       let sides = [items, other.items].map { $0.filter { group($0) == name } }
       let dollars = sides.map { $0.compactMap(\.dollars).reduce(0, +) }
@@ -195,7 +194,8 @@ public struct Bill: Sendable {
       let (now, before) = (items.first { $0.name == name }, usual.first { $0.name == name })
       guard let line = now ?? before else { return nil }
       return Item(
-        name: name, quantity: (now?.quantity ?? 0) - (before?.quantity ?? 0), unit: line.unit,
+        kind: line.kind, name: name, quantity: (now?.quantity ?? 0) - (before?.quantity ?? 0),
+        unit: line.unit,
         price: line.price)
     }
   }
@@ -215,10 +215,14 @@ extension Bill {
 
 extension Bill.Item {
   /// Returns an item that cannot be counted, so that no price would help. Reports show the advice after the unit.
-  static func uncounted(_ name: String, _ unit: String, advice: String?, quantity: Double = 0)
+  static func uncounted(
+    _ kind: Kind, _ suffix: String? = nil, unit: String, advice: String?, quantity: Double = 0
+  )
     -> Self
   {
     let text: String = [unit, advice].compactMap(\.self).joined(separator: "; ")
-    return Bill.Item(name: name, quantity: quantity, unit: text, price: nil, advice: advice)
+    return Bill.Item(
+      kind: kind, name: kind.itemName(suffix), quantity: quantity, unit: text, price: nil,
+      advice: advice)
   }
 }

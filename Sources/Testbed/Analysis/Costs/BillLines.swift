@@ -34,7 +34,9 @@ struct BillLines {
   var own: [Bill.Item] {
     plan.prices.compactMap { own in
       own.quantity.map {
-        Bill.Item(name: own.item, quantity: $0, unit: own.price.unit, price: own.price)
+        Bill.Item(
+          kind: .init(ofOwnItem: own.item), name: own.item, quantity: $0, unit: own.price.unit,
+          price: own.price)
       }
     }
   }
@@ -63,15 +65,19 @@ struct BillLines {
     meter.regions.filter { $0 != meter.witness }.map(location).distinct
   }
 
-  /// A line, with the owner's price if there is one: that which names it most closely.
+  /// Returns an item. The scenario's own price with the longest matching name replaces the list price.
+  ///
+  /// - Parameter suffix: The rest of the item's name, such as its region.
   func item(
-    _ name: String, _ quantity: Double, _ unit: String, _ list: @autoclosure () -> Price?
+    _ kind: Bill.Item.Kind, _ suffix: String?, _ quantity: Double, _ unit: String,
+    _ list: @autoclosure () -> Price?
   ) -> Bill.Item {
+    let name: String = kind.itemName(suffix)
     let own = plan.prices.filter { $0.covers(name) }.max { $0.item.count < $1.item.count }
     // Nothing of it costs nothing, whatever the price.
     let none = quantity == 0 ? Price(dollars: 0, unit: unit, source: "not used", date: "") : nil
     return Bill.Item(
-      name: name, quantity: quantity, unit: unit, price: own?.price ?? list() ?? none)
+      kind: kind, name: name, quantity: quantity, unit: unit, price: own?.price ?? list() ?? none)
   }
 
   // MARK: Bytes
@@ -79,7 +85,7 @@ struct BillLines {
   private var egress: [Bill.Item] {
     let transfers = between.map { transfer in
       item(
-        "egress \(transfer.from) -> \(transfer.to)",
+        .egress, "\(transfer.from) -> \(transfer.to)",
         gigabytes(transfer.bytes, idle: transfer.idleBytes), "GB",
         plan.provider.flatMap {
           prices.egress(from: transfer.from, to: transfer.to, $0, product: plan.pricing.product)
@@ -88,13 +94,14 @@ struct BillLines {
     let outside = tariff?.includesEgress == true ? [] : meter.services.filter { $0.answers > 0 }
     let answers = outside.map { service in
       item(
-        "internet egress \(service.region)",
+        .internetEgress, service.region,
         gigabytes(service.answers, idle: service.idleAnswers), "GB",
         plan.provider.flatMap { prices.internetEgress(from: service.region, $0) })
     }
     let isMissing = meter.precedesReplication && !plan.pricing.includesTransfer
     let replication: Bill.Item = .uncounted(
-      "egress of replication", "GB", advice: "run for longer than the lag before the first fault")
+      .egress, "of replication", unit: "GB",
+      advice: "run for longer than the lag before the first fault")
     return transfers + answers + records + (isMissing ? [replication] : [])
   }
 
@@ -104,10 +111,10 @@ struct BillLines {
     guard isSoldBySize || !between.isEmpty || meter.services.contains(where: { $0.answers > 0 })
     else { return [] }
     if meter.recordBytes == nil {
-      return [.uncounted("records", "bytes each", advice: "set record: in workload:")]
+      return [.uncounted(.records, unit: "bytes each", advice: "set record: in workload:")]
     }
     return meter.countsRecords
-      ? [] : [.uncounted("records", "in messages", advice: "the strategy does not count them")]
+      ? [] : [.uncounted(.records, unit: "in messages", advice: "the strategy does not count them")]
   }
 
   private var between: [Meter.Transfer] {
@@ -136,13 +143,13 @@ struct BillLines {
 
   private var compute: [Bill.Item] {
     guard let compute = plan.compute else {
-      return [.uncounted("compute", "instances", advice: "set compute: in cost:")]
+      return [.uncounted(.compute, unit: "instances", advice: "set compute: in cost:")]
     }
     // Beside others also where there are none: a region without machines is one to think about.
     let all = compute.instances.contains { $0.count > 0 } ? compute.instances : []
     return all.map { instances in
       item(
-        "compute \(instances.region)", Double(instances.count) * Bill.hoursAMonth,
+        .compute, instances.region, Double(instances.count) * Bill.hoursAMonth,
         "instance hours", compute.price)
     }
   }
@@ -153,7 +160,7 @@ struct BillLines {
     let regions = plan.compute?.listedRegions ?? replicas.map(Zones.cloudRegion).distinct
     return regions.map { region in
       item(
-        "kubernetes \(region)", Bill.hoursAMonth, "cluster hours",
+        .kubernetes, region, Bill.hoursAMonth, "cluster hours",
         plan.provider.flatMap { prices.price(.kubernetes, $0, scope: plan.kubernetes.rawValue) })
     }
   }
@@ -177,22 +184,20 @@ struct BillLines {
     guard let resolvers = plan.resolvers else {
       return [
         .uncounted(
-          "DNS queries",
-          "million, for the run's \(routing.resolvers) resolvers",
+          .dnsQueries, unit: "million, for the run's \(routing.resolvers) resolvers",
           advice: "set resolvers: in cost:",
           quantity: each * Double(routing.resolvers))
       ]
     }
     return [
       item(
-        "DNS queries", each * Double(resolvers), "million",
+        .dnsQueries, nil, each * Double(resolvers), "million",
         tariff.flatMap { list(.queries, $0.queryClass(of: routing.policy)) })
     ]
   }
 
   /// The data and requests that pass through an anycast service, counted as that service bills them.
   private var edgeUsage: [Bill.Item] {
-    let name = "data through accelerator"
     let traffic = meter.services.map {
       (gigabytes($0.questions, idle: $0.idleQuestions), gigabytes($0.answers, idle: $0.idleAnswers))
     }
@@ -202,21 +207,23 @@ struct BillLines {
     }
     let (inbound, outbound) = traffic.reduce((0, 0)) { ($0.0 + $1.0, $0.1 + $1.1) }
     guard inbound + outbound > 0 else {
-      return [.uncounted(name, "GB", advice: "add places: to measure it")]
+      return [.uncounted(.edgeData, unit: "GB", advice: "add places: to measure it")]
     }
     switch tariff?.edge ?? .dominantDirection {
     case .eachDirectionAndRequests:
       return [
-        item(name, outbound, "GB", price(.edgeData)),
-        item("\(name) to origin", inbound, "GB", price(.edgeToOrigin)),
+        item(.edgeData, nil, outbound, "GB", price(.edgeData)),
+        item(.edgeData, "to origin", inbound, "GB", price(.edgeToOrigin)),
         item(
-          "edge requests", Double(meter.operations) * scaled / 1e6, "million",
+          .edgeRequests, nil, Double(meter.operations) * scaled / 1e6, "million",
           price(.edgeRequests)),
       ]
     case .bothDirections:
-      return [item(name, inbound + outbound, "GB", price(.edgeData))]
+      return [item(.edgeData, nil, inbound + outbound, "GB", price(.edgeData))]
     case .dominantDirection:
-      return [item(name, traffic.reduce(0) { $0 + max($1.0, $1.1) }, "GB", price(.edgeData))]
+      return [
+        item(.edgeData, nil, traffic.reduce(0) { $0 + max($1.0, $1.1) }, "GB", price(.edgeData))
+      ]
     }
   }
 
@@ -225,14 +232,14 @@ struct BillLines {
     if throughEdges {
       return [
         item(
-          "accelerator \(routing.service)", Bill.hoursAMonth, "hours",
+          .accelerator, "\(routing.service)", Bill.hoursAMonth, "hours",
           tariff?.edge == nil ? nil : list(.accelerators, "any"))
       ]
     }
     guard routing.endpoints > 0 else { return [] }
     return [
       item(
-        "health checks", Double(routing.endpoints), "endpoints",
+        .healthChecks, nil, Double(routing.endpoints), "endpoints",
         list(.healthChecks, routing.areChecksFast ? "fast" : "basic"))
     ]
   }

@@ -27,16 +27,16 @@ extension BillLines {
     return prices.regional(item, provider, product: product, in: Zones.cloudRegion(of: location))
   }
 
-  /// Returns the name and the list price of an item that each replica pays for. A global price
-  /// covers only the voting regions, so a read-only replica beside them has no list price.
-  private func perReplica(_ name: String, _ item: PriceTable.Item, in locations: [String])
-    -> [(name: String, price: Price?)]
+  /// Returns the location and the list price of an item that each replica pays for. A global price has no
+  /// location. It covers only the voting regions, so a read-only replica beside them has no list price.
+  private func perReplica(_ item: PriceTable.Item, in locations: [String])
+    -> [(location: String?, price: Price?)]
   {
     guard plan.pricing.isGlobal else {
-      return locations.map { ("\(name) \($0)", listPrice(item, in: $0)) }
+      return locations.map { ($0, listPrice(item, in: $0)) }
     }
-    return locations.prefix(1).map { (name, listPrice(item, in: $0)) }
-      + meter.readOnly.map(location).distinct.map { ("\(name) \($0)", nil) }
+    return locations.prefix(1).map { (nil, listPrice(item, in: $0)) }
+      + meter.readOnly.map(location).distinct.map { ($0, nil) }
   }
 
   /// Converts a count of the meter into a rate of the real system.
@@ -70,14 +70,16 @@ extension BillLines {
 
   private var requestCount: Double { Double(meter.requests.reduce(0) { $0 + $1.count }) }
 
-  private func requestLine(_ name: String, _ units: Double, _ price: Price?) -> Bill.Item {
-    item(name, units * scaled / 1e6, "million units", price)
+  private func requestLine(
+    _ kind: Bill.Item.Kind, _ suffix: String?, _ units: Double, _ price: Price?
+  ) -> Bill.Item {
+    item(kind, suffix, units * scaled / 1e6, "million units", price)
   }
 
   /// Reads and writes that are sold one by one.
   var requests: [Bill.Item] {
     let reads: [Bill.Item] = readUnits.filter { $0.units > 0 && charges(.readUnits) }.map {
-      requestLine("reads \($0.location)", $0.units, listPrice(.readUnits, in: $0.location))
+      requestLine(.reads, $0.location, $0.units, listPrice(.readUnits, in: $0.location))
     }
     return reads + writes + overhead
   }
@@ -89,14 +91,14 @@ extension BillLines {
     switch plan.pricing.writePayers {
     case .eachRegion:
       return replicas.map {
-        requestLine("replicated writes \($0)", count, listPrice(.writeUnits, in: $0))
+        requestLine(.replicatedWrites, $0, count, listPrice(.writeUnits, in: $0))
       }
     case .once: copies = 1
     case .allCopies: copies = replicas.count
     case .remoteCopies: copies = replicas.count - 1
     }
     guard copies > 0 else { return [] }
-    return [requestLine("writes", count, listPrice(.writeUnits, in: ownRegion)?.times(copies))]
+    return [requestLine(.writes, nil, count, listPrice(.writeUnits, in: ownRegion)?.times(copies))]
   }
 
   /// The work of each request apart from its records, such as its CPU time.
@@ -107,7 +109,8 @@ extension BillLines {
     else { return [] }
     let writes = Double(meter.writes)
     var line: Bill.Item = requestLine(
-      "database requests", (requestCount - writes) * (each.read ?? 0) + writes * (each.write ?? 0),
+      .database, "requests",
+      (requestCount - writes) * (each.read ?? 0) + writes * (each.write ?? 0),
       listPrice(.requestUnits, in: ownRegion))
     line.isEstimate = true
     return [line]
@@ -129,13 +132,13 @@ extension BillLines {
     return meter.regions.map(location).distinct.map { region in
       guard isStated else {
         return .uncounted(
-          "throughput \(region)", "operations/s", advice: "set request-units: in cost:",
+          .throughput, region, unit: "operations/s", advice: "set request-units: in cost:",
           quantity: perSecond(requestCount))
       }
       let price: Price? = plan.provider.flatMap {
         prices.regional(.requestUnits, $0, product: tariff, in: Zones.cloudRegion(of: region))
       }
-      var line = item("throughput \(region)", steps * Bill.hoursAMonth, "\(step) RU/s hours", price)
+      var line = item(.throughput, region, steps * Bill.hoursAMonth, "\(step) RU/s hours", price)
       line.isEstimate = rule.isWriteEstimated && meter.writes > 0
       return line
     }
@@ -144,7 +147,8 @@ extension BillLines {
   /// No price applies to a design that the vendor does not offer.
   var unoffered: [Bill.Item] {
     meter.isOutsideProduct
-      ? [.uncounted("database", "of a design that the vendor does not offer", advice: nil)] : []
+      ? [.uncounted(.database, unit: "of a design that the vendor does not offer", advice: nil)]
+      : []
   }
 
   /// The servers of a self-hosted database. Without `compute`, that item already leaves the bill incomplete.
@@ -154,8 +158,8 @@ extension BillLines {
     else { return [] }
     return meter.regions.filter { !plan.backupRegions.contains($0) }.map { node in
       var line = item(
-        "database server \(node)", (plan.databaseSize ?? 1) * Bill.hoursAMonth, "instance hours",
-        item("compute \(node)", 1, "", compute.price).price)
+        .database, "server \(node)", (plan.databaseSize ?? 1) * Bill.hoursAMonth, "instance hours",
+        item(.compute, node, 1, "", compute.price).price)
       line.isEstimate = plan.databaseSize == nil
       return line
     }
@@ -167,14 +171,15 @@ extension BillLines {
     guard charges(.capacity) else {
       let advice: String = "add item: database to prices: in cost:"
       return charges(.writeUnits)
-        ? [] : [.uncounted("database", "instances or requests", advice: advice)]
+        ? [] : [.uncounted(.database, unit: "instances or requests", advice: advice)]
     }
     let running: [String] = replicas.filter { !plan.backupRegions.map(location).contains($0) }
-    let lines = perReplica("database capacity", .capacity, in: running)
+    let lines = perReplica(.capacity, in: running)
     let unit: String = lines.first?.price?.unit ?? "hour"
     let hours: Double = (plan.databaseSize ?? estimatedSize) * Bill.hoursAMonth
-    return lines.map { name, price in
-      var line = item(name, hours, unit + "s", price)
+    return lines.map { location, price in
+      let suffix: String = location.map { "capacity \($0)" } ?? "capacity"
+      var line = item(.database, suffix, hours, unit + "s", price)
       (line.isEstimate, line.isEstimatedSize) = (plan.databaseSize == nil, plan.databaseSize == nil)
       line.isSmallest = line.isEstimate && estimatedSize <= smallestSize
       return line
@@ -200,9 +205,9 @@ extension BillLines {
   }
 
   var storage: [Bill.Item] {
-    perReplica("storage", .storage, in: replicas).map { name, price in
-      plan.storage.map { item(name, Double($0) / 1e9, "GB", price) }
-        ?? .uncounted(name, "GB", advice: "set storage: in cost:")
+    perReplica(.storage, in: replicas).map { location, price in
+      plan.storage.map { item(.storage, location, Double($0) / 1e9, "GB", price) }
+        ?? .uncounted(.storage, location, unit: "GB", advice: "set storage: in cost:")
     }
   }
 }

@@ -49,13 +49,14 @@ struct MeteredLoad: Sendable {
     if served * 2 < due || served == 0 && offeredRate != 0 {
       let share = 1 - Double(served) / Double(max(1, due))
       return .uncounted(
-        "unserved load", "% of the operations failed or were still waiting", advice: "add capacity",
+        .unservedLoad, unit: "% of the operations failed or were still waiting",
+        advice: "add capacity",
         quantity: 100 * share)
     }
     // Such a closed loop has too little of the offered load, or too little of the traffic from distant clients.
     if isClosedLoop, offeredRate == nil || factor > 10 || isUneven {
       return .uncounted(
-        "closed-loop load", "operations/s, limited by latency", advice: "set rate: in workload:",
+        .closedLoopLoad, unit: "operations/s, limited by latency", advice: "set rate: in workload:",
         quantity: Double(served) / max(1e-9, seconds))
     }
     return nil

@@ -117,14 +117,14 @@ public struct Decision: Sendable {
     let designs = ranking.map(\.candidate)
     guard designs.count > 1 else { return nil }
     let gaps = designs.map { Set(($0.medianBill?.unpriced ?? []).map(\.kind)) }
-    let shared = gaps.reduce(gaps[0]) { $0.intersection($1) }.subtracting(["database"])
+    let shared = gaps.reduce(gaps[0]) { $0.intersection($1) }.subtracting([.database])
     // A lower bound above the first bill cannot become the cheapest.
     return gaps[0].isSubset(of: shared) && !Self.hasCheaperLowerBound(designs, gaps, shared)
       ? nil : zip(designs, gaps).first { !$1.isSubset(of: shared) }?.0
   }
 
   private static func hasCheaperLowerBound(
-    _ designs: [Candidate], _ gaps: [Set<String>], _ shared: Set<String>
+    _ designs: [Candidate], _ gaps: [Set<Bill.Item.Kind>], _ shared: Set<Bill.Item.Kind>
   ) -> Bool {
     zip(designs, gaps).contains { !$1.isSubset(of: shared) && cost($0) < cost(designs[0]) }
   }

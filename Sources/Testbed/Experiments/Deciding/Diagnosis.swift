@@ -196,11 +196,11 @@ package struct Diagnosis: Sendable {
 
   private mutating func addLargestItem(of run: Sample) {
     let items: [Bill.Item] = run.bill?.items ?? []
-    let sums: [(kind: String, dollars: Double)] = items.map(\.kind).distinct.map { kind in
+    let sums: [(kind: Bill.Item.Kind, dollars: Double)] = items.map(\.kind).distinct.map { kind in
       (kind, items.filter { $0.kind == kind }.compactMap(\.dollars).reduce(0, +))
     }
     breakdown = sums.max { $0.dollars < $1.dollars }.map {
-      "The largest part of its bill is \($0.kind), with \(Measure.cost.text($0.dollars))"
+      "The largest part of its bill is \($0.kind.shortTitle), with \(Measure.cost.text($0.dollars))"
     }
   }
 
