@@ -88,9 +88,17 @@ package struct SQLTransaction: Sendable {
     let wasSeenToContinueAfterError: Bool = request?.function?.knows(.survivesFailure) == true
     if wasSeenToContinueAfterError { return true }
     return syntax.contains { statement in
-      if case .rollBackTo = statement.kind { return true }
-      return statement.text.tokens.contains { $0.key == "ignore" }
+      switch statement.kind {
+      case .rollBackTo: true
+      case .query(let query): query.nodes.contains(where: Self.ignoresViolations)
+      default: false
+      }
     }
+  }
+
+  private static func ignoresViolations(_ query: Syntax.Query) -> Bool {
+    guard case .write(let write) = query.body else { return false }
+    return write.resolution == "ignore"
   }
 
   // MARK: Initializers
