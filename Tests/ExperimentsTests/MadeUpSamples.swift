@@ -26,7 +26,7 @@ extension Sample {
     var metrics = MetricResults(of: Measure.standard)
     for (figure, value) in figures { metrics[figure].value = value }
     var findings = RunFindings(
-      checks: checks, isBelievable: true, context: RunFindings.Context(), values: [:])
+      checks: checks, isBugFree: true, context: RunFindings.Context(), values: [:])
     findings.context.service = RunFindings.Service(availability: metrics[.availability].value)
     self.init(seed: seed, findings, evidence, metrics)
     impact.outages = outages

@@ -33,7 +33,7 @@ import Testing
     let scenario = try #require(try Scenario.load(Array(text.utf8), file: "s.yaml").first)
     let swarm = Swarm(scenario)
     var options = RunOptions.forSearching
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     let marks = Set(scenario.strategy.strategy.marks)
     var reached: Set<String> = []
     for seed in UInt64(1)...20 {

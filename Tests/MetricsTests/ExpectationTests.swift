@@ -203,6 +203,6 @@ extension Run {
       loadEnded: loadEnded, roles: roles, marks: marks,
       simulated: simulated,
       events: events, wallSeconds: wallSeconds, checkSeconds: checkSeconds, unfinished: unfinished,
-      defects: defects, slips: slips)
+      defects: defects, strategyBugs: strategyBugs)
   }
 }

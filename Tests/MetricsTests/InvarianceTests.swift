@@ -53,7 +53,7 @@ import Testing
 
   private func expectClosedForms(_ run: Run, of incident: Incident, _ name: String) {
     let note: Comment = "\(name), seed \(run.seed):\n\(incident)"
-    #expect(run.verdict != .violated && run.isBelievable, note)
+    #expect(run.verdict != .violated && run.isBugFree, note)
     let (lost, rpo) = (run.lost, run["rpo"])
     if incident.design.acknowledgement == .replicated {
       #expect(lost == 0 && rpo == 0 && run["discarded-writes"] == 0, note)

@@ -78,7 +78,7 @@ import Testing
         && (1e9..<3e9).contains(Double(run.history.returns[$0] - run.start.nanoseconds))
     }
     #expect(writes > 20 && abs(run.lost - Double(writes)) <= 3 && abs(run["rpo"] - 2) < 0.3)
-    #expect(run.brokenAssumptions == [.restoredDisk] && run.isBelievable)
+    #expect(run.brokenAssumptions == [.restoredDisk] && run.isBugFree)
     #expect(
       try Runner.run(scenarios(text)[0], seed: 1).run.digest == run.digest,
       "SQLite gives the same run")

@@ -79,7 +79,7 @@ import Testing
       let (onDisk, inMemory) = (
         try Runner.run(scenario, seed: seed, options).run, try simulate(text, seed: seed)
       )
-      #expect(onDisk.digest == inMemory.digest && onDisk.isBelievable && onDisk["lock-waits"] > 0)
+      #expect(onDisk.digest == inMemory.digest && onDisk.isBugFree && onDisk["lock-waits"] > 0)
       #expect(onDisk.validity(of: "quiesced") == "holds")
     }
   }

@@ -64,7 +64,7 @@ import Testing
       strategy: strategy, workload: "kind: \(twin)", steps: steps.map { ($0, $1, $2.builtIn) },
       faults: faults
     ).run(query: twin.queries.builtIn)
-    #expect(sql.rows == builtIn.rows && sql.run.isBelievable, "\(script.text)")
+    #expect(sql.rows == builtIn.rows && sql.run.isBugFree, "\(script.text)")
     guard twin != .set else { return }
     let missing = [sql.run, builtIn.run].map { $0.lost + $0["discarded-writes"] }
     #expect(missing[0] == missing[1], "\(script.text)")

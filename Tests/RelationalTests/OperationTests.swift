@@ -48,7 +48,7 @@ import Testing
     let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let run = try simulate(text, keepingDatabasesIn: folder)
-    #expect(run.isBelievable)
+    #expect(run.isBugFree)
     return (
       run,
       try regions.map {

@@ -93,7 +93,7 @@ import Testing
       return try Runner.run(scenario, seed: 1, options).run
     }
     #expect(runs[0].digest == runs[1].digest)
-    #expect(runs[0].isBelievable && runs[0].unfinished.isEmpty, "\(runs[0].complaints)")
+    #expect(runs[0].isBugFree && runs[0].unfinished.isEmpty, "\(runs[0].complaints)")
   }
 
   @Test(arguments: SampleSize.cases(oneIn: 3, of: strategies.dropFirst()), 1...3)

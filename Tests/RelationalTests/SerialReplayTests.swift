@@ -121,7 +121,7 @@ import Testing
       return try Runner.run(scenario, seed: UInt64(number), options).run
     }
     #expect(runs[0].digest == runs[1].digest)
-    #expect(runs[0].isBelievable && runs[0].unfinished.isEmpty, "\(runs[0].complaints)")
+    #expect(runs[0].isBugFree && runs[0].unfinished.isEmpty, "\(runs[0].complaints)")
     #expect(runs[0].validity(of: "serializable") != "violated")
     for check in ["converged", "unique-constraints", "foreign-keys", "no-lost-writes"] {
       #expect(runs[0].validity(of: check) == "holds", "\(check)")

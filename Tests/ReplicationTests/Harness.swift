@@ -292,6 +292,6 @@ final class Lab<Kind: Strategy> {
       }
     }
     #expect(world.defects.isEmpty, "\(comment)", sourceLocation: sourceLocation)
-    #expect(world.slips.isEmpty, "\(world.slips)", sourceLocation: sourceLocation)
+    #expect(world.strategyBugs.isEmpty, "\(world.strategyBugs)", sourceLocation: sourceLocation)
   }
 }

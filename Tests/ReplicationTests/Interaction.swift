@@ -12,7 +12,7 @@
 //
 // The first line is a scenario's `strategy`, and perhaps `regions=5` (3) and `seed=2`. `Stage.perform` has the steps. An indented
 // line is about what happened in the step before it: some event has these words, in which `*` is anything; or `no` event has,
-// or so many. A slip or a broken invariant fails unless a line expects it.
+// or so many. A strategy bug or a broken invariant fails unless a line expects it.
 
 import Histories
 import Scenarios

@@ -14,7 +14,7 @@ import Testing
     var wire: [(message: Kind.Member.Message, from: Int, to: Region.ID)] = []
     var timers: [(at: Instant, timer: TimerID, host: Int)] = []
     var replies: [Outcome] = []
-    var slips: [String] = []
+    var strategyBugs: [String] = []
 
     init(_ strategy: Kind, regions: Int) {
       let topology = Topology((0..<regions).map { "r\($0)" })
@@ -29,7 +29,7 @@ import Testing
       for sent in effects.messages { wire += sent.to.map { (sent.message, host, $0) } }
       timers += effects.timers.map { (now + $0.after, $0.timer, host) }
       replies += effects.replies.map(\.outcome)
-      slips += effects.slips
+      strategyBugs += effects.strategyBugs
     }
 
     /// Asks a host until it has an answer other than a refusal.
@@ -66,7 +66,7 @@ import Testing
       return
     }
     #expect(answer == .value(42), "\(Kind.name)")
-    #expect(bench.slips.isEmpty, "\(bench.slips)")
+    #expect(bench.strategyBugs.isEmpty, "\(bench.strategyBugs)")
   }
 
   @Test func everyStrategyRunsWithoutAWorld() throws {

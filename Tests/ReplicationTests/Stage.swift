@@ -175,7 +175,9 @@ final class Stage<Kind: Strategy> {
       tell("r\(region) takes over shard \(one.shard) after \(one.last.words) in \(one.epoch.words)")
     }
     for one in told.restored { tell("r\(region) restores \(one.version.words)") }
-    for slip in effects.slips + brokenInvariants(of: region) { tell("fails: r\(region) \(slip)") }
+    for bug in effects.strategyBugs + brokenInvariants(of: region) {
+      tell("fails: r\(region) \(bug)")
+    }
   }
 
   /// They take for granted that disks keep what they were given.

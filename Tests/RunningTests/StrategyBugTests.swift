@@ -24,7 +24,7 @@ import Testing
 
   @Test func aStrategyWithoutSlipsIsTakenAtItsWord() throws {
     let run = try run("none")
-    #expect(run.slips.isEmpty && run.verdict == .holds, "\(run.complaints)")
+    #expect(run.strategyBugs.isEmpty && run.verdict == .holds, "\(run.complaints)")
   }
 
   static let slips = [
@@ -50,8 +50,8 @@ import Testing
   func aSlipIsToldWithRegionInputAndSeed(_ slip: String, _ input: String, _ what: String) throws {
     let run = try run(slip)
     let region = slip == "never" ? "a" : "b"
-    let found = try #require(run.slips.first { $0.region == region })
-    #expect(found.what == what)
+    let found = try #require(run.strategyBugs.first { $0.region == region })
+    #expect(found.action == what)
     let isOfRequest = found.input.contains(/^the request of client \d+ \((read|write)/)
     #expect(input.isEmpty ? isOfRequest : found.input.hasPrefix(input), "\(found)")
     #expect(run.verdict == .unknown, "never a pass, and no verdict on the design")
@@ -61,7 +61,7 @@ import Testing
     #expect(JSONReport.object(run).line.contains(#""complaints":["bug in strategy careless"#))
     #expect(run.defects.isEmpty, "\(run.defects)")
     let twin = try self.run(slip, .memory)
-    #expect(twin.slips == run.slips && twin.digest == run.digest)
+    #expect(twin.strategyBugs == run.strategyBugs && twin.digest == run.digest)
   }
 
   @Test(arguments: [

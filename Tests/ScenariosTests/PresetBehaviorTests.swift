@@ -29,7 +29,7 @@ import Testing
     options.store = .memory
     let scenario = try Scenario.load(Array(text.utf8), file: "t.yaml")[0]
     let run = try Runner.run(scenario, seed: seed, options).run
-    #expect(run.isBelievable, "\(run.complaints)")
+    #expect(run.isBugFree, "\(run.complaints)")
     return run
   }
 

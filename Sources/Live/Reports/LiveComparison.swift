@@ -108,7 +108,7 @@ package struct LiveComparison {
 
   package var status: Status {
     if !differences.isEmpty { return .differs }
-    return unchecked.isEmpty && real.run.isBelievable ? .confirmed : .inconclusive
+    return unchecked.isEmpty && real.run.isBugFree ? .confirmed : .inconclusive
   }
 
   /// Only a script makes both runs execute the same transactions in the same order.

@@ -118,7 +118,7 @@ public struct Run: Sendable {
   /// Internal errors of Splitbrain during the run. If there are any, the verdicts are unreliable.
   package let defects: [String]
   /// Bugs in the strategy's own code. If there are any, the verdicts do not describe the intended design.
-  package let slips: [Slip]
+  package let strategyBugs: [StrategyBug]
   /// The preset that its strategy comes from.
   package var preset: PresetUse?
   /// Whether its strategy should have at most one primary at a time.
@@ -145,15 +145,15 @@ public struct Run: Sendable {
   package var failsRequirements: Bool = false
 
   /// The worst outcome of all checks, which is `holds` if everything was as expected. It is unknown if nothing was
-  /// checked, or if `isBelievable` is false.
+  /// checked, or if `isBugFree` is false.
   ///
   /// It is the exit status of `splitbrain run` for this design, so a missed requirement violates it, and an expected
   /// violation does not. A test should call `scorecard.require()`, which fails on all harm.
-  public var verdict: Validity { failsRequirements && isBelievable ? .violated : outcomeOfChecks }
+  public var verdict: Validity { failsRequirements && isBugFree ? .violated : outcomeOfChecks }
 
   /// The same without the requirements.
   package var outcomeOfChecks: Validity {
-    RunFindings.outcome(of: checks.map(\.outcome), isBelievable: isBelievable)
+    RunFindings.outcome(of: checks.map(\.outcome), isBugFree: isBugFree)
   }
 
   /// The name of the design in reports.
@@ -174,12 +174,12 @@ public struct Run: Sendable {
   package var brokeAssumptions: Bool { !brokenAssumptions.isEmpty }
 
   /// Whether the run had no internal error and no strategy bug, so that its verdicts and metrics are reliable.
-  package var isBelievable: Bool { defects.isEmpty && slips.isEmpty }
+  package var isBugFree: Bool { defects.isEmpty && strategyBugs.isEmpty }
 
   /// One message for each internal error and strategy bug, with the run's name and seed.
   package var complaints: [String] {
     let run = "\(variant ?? scenario), seed \(seed)"
     return defects.map { "internal error in splitbrain: \(run): \($0)" }
-      + slips.map { "bug in strategy \(strategy): \(run), \($0.description(from: start))" }
+      + strategyBugs.map { "bug in strategy \(strategy): \(run), \($0.description(from: start))" }
   }
 }

@@ -11,7 +11,7 @@ package struct AnalysisOptions: Sendable {
   /// Check only what clients saw.
   package var blackBox = false
   /// Check only what is promised, expected or required.
-  package var judgesDemandsAlone = false
+  package var checksOnlyRequired = false
   /// Check again without versions, to catch a checker that contradicts itself.
   package var crossExamines = false
   package var budget = Budget()
@@ -77,7 +77,8 @@ extension Run {
       simulated: simulation?.duration ?? .zero, events: simulation?.events ?? 0,
       wallSeconds: wallSeconds, checkSeconds: wallClock() - began,
       unfinished: recording.unfinished, defects: (simulation?.defects ?? []) + defects,
-      slips: (simulation?.slips ?? []).filter { !judge.excuses($0) }, preset: scenario.presetUse,
+      strategyBugs: (simulation?.strategyBugs ?? []).filter { !judge.excuses($0) },
+      preset: scenario.presetUse,
       hasOnePrimary: (0..<64).allSatisfy {
         scenario.strategy.strategy.shard(of: $0, in: scenario.topology) == 0
       },
@@ -100,7 +101,7 @@ extension RegisterChecks {
   /// Checks the guarantees that the judge is certain to need, and measures the staleness of the workload's reads.
   fileprivate init(_ recording: Recording, of scenario: Scenario, _ options: AnalysisOptions) {
     let workload = scenario.workload.workload
-    var wanted = options.blackBox || options.judgesDemandsAlone ? [] : type(of: workload).guarantees
+    var wanted = options.blackBox || options.checksOnlyRequired ? [] : type(of: workload).guarantees
     if !scenario.workload.load.hasSessions { wanted.removeAll(where: Judge.sessions.contains) }
     self.init(
       recording.clients.history, workload.facts, options.budget,

@@ -27,7 +27,7 @@ package enum Runner {
     options.report(.checking, of: scenario, seed: seed)
     var analysis = AnalysisOptions()
     analysis.blackBox = options.blackBox
-    analysis.judgesDemandsAlone = options.judgesDemandsAlone
+    analysis.checksOnlyRequired = options.checksOnlyRequired
     analysis.crossExamines = RunOptions.isCrossExamined(seed)
     analysis.budget = options.budget
     func analyzed() throws -> Run {

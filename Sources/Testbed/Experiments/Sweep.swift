@@ -109,8 +109,8 @@ extension Job {
   /// Returns the message for an error that this job threw, as a strategy bug or an internal error.
   package func complaint(_ error: any Error) -> String {
     let run = "\(scenario.variant ?? scenario.name), seed \(seed)"
-    if let slip = error as? StrategyError {
-      return "bug in strategy \(slip.strategy): \(run): \(slip.what)"
+    if let bug = error as? StrategyError {
+      return "bug in strategy \(bug.strategy): \(run): \(bug.what)"
     }
     return "internal error in splitbrain: \(run): \(error)"
   }

@@ -62,7 +62,7 @@ package struct SimulationDetails: Sendable {
   /// Bugs in the simulator that showed up.
   package var defects: [String] = []
   /// Bugs in the strategy that showed up.
-  package var slips: [Slip] = []
+  package var strategyBugs: [StrategyBug] = []
   /// The tables that hold clients' data, and every change to them in every region.
   package var dataTables: [DataTable] = []
   package var rowChanges = RowChanges()

@@ -50,7 +50,7 @@ public struct Node<Message: Payload> {
   /// components.
   package internal(set) var stream: Int = 0
   /// The strategy bugs that were detected, such as illegal actions and failed assertions.
-  @usableFromInline var slips: [String] = []
+  @usableFromInline var strategyBugs: [String] = []
   /// Whether the run records notes. `notes` holds the notes of the current input.
   @usableFromInline var takesNotes = false
   @usableFromInline var notes: [String] = []
@@ -115,7 +115,7 @@ public struct Node<Message: Payload> {
   }
 
   @usableFromInline @inline(never) mutating func refuse(_ label: String, to receiver: Region.ID) {
-    slips.append(
+    strategyBugs.append(
       """
       sends \(label) to region number \(receiver.index), but there are only \(topology.count) \
       regions
@@ -137,7 +137,7 @@ public struct Node<Message: Payload> {
   /// Sets a timer that fires once, after `delay` on this server's clock. A negative delay is a strategy bug.
   @inlinable public mutating func wake(_ timer: TimerID, after delay: Duration) {
     guard delay >= .zero, delay.nanoseconds < Int64.max / 4 else {
-      slips.append("sets a timer with an out-of-range delay of \(delay)")
+      strategyBugs.append("sets a timer with an out-of-range delay of \(delay)")
       return
     }
     timers.append((timer, delay))
@@ -146,11 +146,11 @@ public struct Node<Message: Payload> {
   /// Asserts an invariant. A failure is reported as a strategy bug with its region, input and seed, and makes the run's
   /// verdict unknown.
   @inlinable public mutating func assert(_ isSo: Bool, _ what: @autoclosure () -> String) {
-    if !isSo { slips.append("fails an assertion: \(what())") }
+    if !isSo { strategyBugs.append("fails an assertion: \(what())") }
   }
 
   /// Reports a strategy bug, given as the predicate of a sentence.
-  package mutating func report(bug: String) { slips.append(bug) }
+  package mutating func report(bug: String) { strategyBugs.append(bug) }
 
   /// Adds a note to traces (`--trace`) and message diagrams. The text is evaluated only in runs that record notes, so
   /// it must have no side effects.

@@ -47,9 +47,9 @@ extension Node {
       replies += part.replies
       part.replies.removeAll(keepingCapacity: true)
     }
-    if !part.slips.isEmpty {
-      slips += part.slips
-      part.slips.removeAll(keepingCapacity: true)
+    if !part.strategyBugs.isEmpty {
+      strategyBugs += part.strategyBugs
+      part.strategyBugs.removeAll(keepingCapacity: true)
     }
     if takesNotes {
       notes += part.notes

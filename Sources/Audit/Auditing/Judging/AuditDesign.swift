@@ -126,10 +126,10 @@ package struct AuditDesign: Sendable {
     -> Observation
   {
     var options: RunOptions = RunOptions.forSearching
-    (options.judgesDemandsAlone, options.store) = (true, store)
+    (options.checksOnlyRequired, options.store) = (true, store)
     do {
       let run: Run = try Runner.run(scenario, seed: scenario.seed, options).run
-      guard run.isBelievable else {
+      guard run.isBugFree else {
         return Observation(evidence: ["internal error in splitbrain"], complaints: run.complaints)
       }
       var observation: Observation = judge(run)

@@ -107,15 +107,18 @@ extension SQLWorkload {
   private func checkTiming(
     of call: NamedCall, to transaction: SQLTransaction, at mark: Mark, _ problems: Problems
   ) {
-    if call.pause != nil, isolation == nil {
+    let canOverlap: Bool = isolation != nil
+    if call.pause != nil, !canOverlap {
       problems.report(
         mark, "pause-after: needs dialect: postgresql, and a design with transactions that overlap")
     }
     // The statements of a Swift function are not known before it runs.
     guard !transaction.isFunction else { return }
-    if let pause = call.pause, isolation != nil, pause.statements > transaction.splits {
+    let statementsBeforeCommit: Int = transaction.splits
+    if canOverlap, let pause = call.pause, pause.statements > statementsBeforeCommit {
       problems.report(
-        mark, "pause-after: \(call.name) sends \(transaction.splits) statements before its COMMIT")
+        mark,
+        "pause-after: \(call.name) sends \(statementsBeforeCommit) statements before its COMMIT")
     }
     if !call.transactionTimes.isEmpty, !transaction.hasSeveralTransactions {
       problems.report(mark, "continue-at: \(call.name) is only one transaction")

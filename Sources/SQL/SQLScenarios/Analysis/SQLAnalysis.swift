@@ -12,7 +12,7 @@ extension SQLWorkload: AnalyzedWorkload {
   package func analysis(of recording: Recording, _ scenario: Scenario, _ options: AnalysisOptions)
     -> (any WorkloadAnalysis)?
   {
-    SQLAnalysis(recording, scenario, isThorough: !options.judgesDemandsAlone)
+    SQLAnalysis(recording, scenario, isThorough: !options.checksOnlyRequired)
   }
 
   package func dataReader(

@@ -139,7 +139,7 @@ extension Judge {
 
   /// With random faults, a node may stop once a fault has broken one of its assumptions. Raft libraries do that if their disk
   /// lacks what they have acknowledged.
-  func excuses(_ stop: Slip) -> Bool {
+  func excuses(_ stop: StrategyBug) -> Bool {
     scenario.hasRandomFaults && scenario.externalStrategy != nil
       && brokenAssumptions.contains { $0.reasonToStop(in: recording) ?? .never <= stop.at }
   }

@@ -24,7 +24,7 @@ extension Judge {
     // Some guarantees are checked only while they are promised.
     let testable: [Guarantee] = judgeable + scenario.catalog.ownGuarantees
     let unchecked: [Guarantee] = testable.distinct.filter { guarantee in
-      !options.judgesDemandsAlone && voided.contains(guarantee)
+      !options.checksOnlyRequired && voided.contains(guarantee)
         && !checks.contains { $0.name == guarantee.rawValue }
     }
     return checked + unchecked.compactMap { failureBeforeFault(of: $0, nil) }

@@ -27,7 +27,7 @@ extension Judge {
 
   /// Names the first node that stopped outside of its fault model.
   func excusedStop() -> [Check] {
-    let stop: Slip? = recording.simulation?.slips.first(where: excuses)
+    let stop: StrategyBug? = recording.simulation?.strategyBugs.first(where: excuses)
     let text: String? = stop?.description(from: recording.load.lowerBound)
     return remark(.excusedStop, "stopped-node", text.map { String($0.prefix { $0 != "\n" }) })
   }

@@ -57,7 +57,7 @@ struct Judge {
         // Where nobody updates there is nothing to say of updates.
         && ($0 != .noLostUpdates || isAsked || workload.checksTables
           || history.functions.contains(.compareAndSet))
-        && (!options.judgesDemandsAlone || isAsked || isPromisedAlone($0) || Flaw.concerns($0)
+        && (!options.checksOnlyRequired || isAsked || isPromisedAlone($0) || Flaw.concerns($0)
           || $0.isRuleOfWorkload)
     }
     guard isSetUp else {
@@ -217,7 +217,7 @@ struct Judge {
   /// Whether all that holds is judged again by what clients saw alone, which can show fewer violations than the true
   /// order of versions, never more: else a checker is wrong. Short runs test the checkers well enough.
   var isCrossExamined: Bool {
-    options.crossExamines && !options.blackBox && !options.judgesDemandsAlone
+    options.crossExamines && !options.blackBox && !options.checksOnlyRequired
       && history.hasVersions && history.count <= 100_000
   }
 

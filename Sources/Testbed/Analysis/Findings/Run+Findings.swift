@@ -11,7 +11,7 @@ extension RunFindings {
   /// Collects the checks and metrics, which the requirements are then checked against.
   init(checksOf run: Run) {
     self.init(
-      checks: run.checks.map(CheckRecord.init), isBelievable: run.isBelievable,
+      checks: run.checks.map(CheckRecord.init), isBugFree: run.isBugFree,
       context: run.context,
       values: run.measures.all.reduce(into: [:]) { $0[$1.name] = run.value(of: $1) })
     seed = run.seed

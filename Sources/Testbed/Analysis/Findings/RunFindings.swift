@@ -105,12 +105,12 @@ package struct RunFindings: Sendable {
   /// Whether a drawn fault broke an assumption of the strategy.
   package private(set) var isOutsideFaultModel: Bool = false
   /// False after an internal error or a strategy bug.
-  package let isBelievable: Bool
+  package let isBugFree: Bool
 
   package init(
-    checks: [CheckRecord], isBelievable: Bool, context: Context, values: [String: Double]
+    checks: [CheckRecord], isBugFree: Bool, context: Context, values: [String: Double]
   ) {
-    (self.checks, self.isBelievable) = (checks, isBelievable)
+    (self.checks, self.isBugFree) = (checks, isBugFree)
     (self.context, self.values) = (context, values)
   }
 
@@ -121,11 +121,11 @@ package struct RunFindings: Sendable {
 
   /// Whether every promise and expectation was met.
   package var outcome: Validity {
-    Self.outcome(of: checks.map(\.outcome), isBelievable: isBelievable)
+    Self.outcome(of: checks.map(\.outcome), isBugFree: isBugFree)
   }
 
-  static func outcome(of checks: [Validity], isBelievable: Bool) -> Validity {
-    isBelievable ? checks.max() ?? .unknown : .unknown
+  static func outcome(of checks: [Validity], isBugFree: Bool) -> Validity {
+    isBugFree ? checks.max() ?? .unknown : .unknown
   }
 
   /// The names of the checks with an outcome.
@@ -155,7 +155,7 @@ package struct RunFindings: Sendable {
 
   /// False if the run proves nothing, because it lacked evidence or had an internal error.
   package var isConclusive: Bool {
-    isBelievable && check(.evidence)?.verdict ?? .holds == .holds
+    isBugFree && check(.evidence)?.verdict ?? .holds == .holds
   }
 
   /// The assumptions of the strategy that the run broke.

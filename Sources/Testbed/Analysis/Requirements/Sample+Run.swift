@@ -7,7 +7,7 @@ extension Sample {
   package init(_ run: Run) {
     if let cell = run.evidence.cell, cell.isLoadTest {
       let noChecks: RunFindings = RunFindings(
-        checks: [], isBelievable: run.isBelievable, context: RunFindings.Context(), values: [:])
+        checks: [], isBugFree: run.isBugFree, context: RunFindings.Context(), values: [:])
       self.init(seed: run.seed, noChecks, run.evidence, MetricResults(loadTest: run))
       impact.hasFaults = cell.faults != .normal
     } else {

@@ -25,7 +25,7 @@ package struct Sample: Sendable {
     /// Whether the workload is SQL.
     var hasSQL: Bool = false
 
-    /// Whether so many requests were not served that the metrics describe a smaller load.
+    /// Whether `unservedShare` exceeds 1 %. The metrics then describe a smaller load than the scenario states.
     package var isOverloaded: Bool { Measures.isOverloaded(unservedShare) }
   }
 
@@ -71,7 +71,7 @@ package struct Sample: Sendable {
   /// Whether every promise and expectation was met. A load test has no checks, so only a bug makes it unknown.
   package var outcome: Validity {
     guard isLoadTest else { return findings.outcome }
-    return findings.isBelievable ? .holds : .unknown
+    return findings.isBugFree ? .holds : .unknown
   }
 
   /// The names of the checks that contradict a promise or an expectation.
@@ -125,7 +125,7 @@ package struct Sample: Sendable {
   /// Whether the run only tests latency and throughput.
   package var isLoadTest: Bool { evidence.cell?.isLoadTest == true }
 
-  /// Whether all clients were served again during the failure, and the simulation models that recovery.
+  /// Whether all clients recovered while the failure lasted, and the simulation models that recovery.
   package var reachesSteadyState: Bool {
     let haveAllRecovered: Bool = evidence.outage?.strandedShare == 0
     let reliesOnVendorStatement: Bool = evidence.vendor.survival != nil

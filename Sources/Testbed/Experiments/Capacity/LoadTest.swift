@@ -133,7 +133,7 @@ struct LoadTest {
       designs.append(loaded)
     }
     var options: RunOptions = .forSearching
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     let runs: [[Check]] = try designs.map {
       try Runner.run($0, seed: seed, options).run.checks.filter(\.isRule)
     }
@@ -151,8 +151,8 @@ struct LoadTest {
       throw LoadTestBug(description: "internal error in splitbrain: \(run): \(defect)")
     }
     // A flooded server is expected far above its capacity. Its requests count as unanswered.
-    if let slip = recording.simulation?.slips.first(where: { $0.input != "its queue" }) {
-      let what: String = slip.description(from: recording.load.lowerBound)
+    if let bug = recording.simulation?.strategyBugs.first(where: { !$0.isFlood }) {
+      let what: String = bug.description(from: recording.load.lowerBound)
       throw LoadTestBug(description: "bug in strategy \(scenario.strategy.name): \(run), \(what)")
     }
   }

@@ -21,7 +21,7 @@ public struct Comparison: Sendable {
     (candidates.first?.scenario.catalog.figures ?? [])
       + candidates.flatMap(\.scenario.limitedPercentiles).filter { $0.place != nil }.distinct
   }
-  /// Bugs of ours, and slips of strategies, that showed up: the table must not be believed.
+  /// Internal errors and strategy bugs that occurred: the table must not be believed.
   package private(set) var complaints: [String] = []
   /// How many runs are done.
   package private(set) var runs = 0

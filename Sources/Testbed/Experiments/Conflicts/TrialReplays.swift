@@ -270,7 +270,7 @@ final class TrialReplays: TrialJudge {
     -> Outcome
   {
     var options: RunOptions = .forSearching
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     var outcome: Outcome = Outcome()
     runs += 1
     do {

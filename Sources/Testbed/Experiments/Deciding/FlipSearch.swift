@@ -54,7 +54,7 @@ package struct FlipSearch: Sendable {
 
   /// How many runs were done.
   package private(set) var runs = 0
-  /// Bugs of ours, and slips of strategies, that showed up.
+  /// Internal errors and strategy bugs that occurred.
   package private(set) var complaints: [String] = []
 
   /// - Parameters:

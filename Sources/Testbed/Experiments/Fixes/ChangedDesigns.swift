@@ -68,7 +68,7 @@ final class ChangedDesigns {
   static func run(_ design: Scenario, isCancelled: @escaping @Sendable () -> Bool) throws -> Run {
     guard !isCancelled() else { throw CancellationError() }
     var options: RunOptions = .forSearching
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     options.isCancelled = isCancelled
     return try Runner.run(design, seed: design.seed, options).run
   }

@@ -84,7 +84,7 @@ private struct Counters {
       return false
     }
     var options: RunOptions = .forSearching
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     let script: Scenario = try scenario.changed(
       by: conflict.overrides + proposals.addingCounters(columns).texts)
     return try !Runner.run(script, seed: scenario.seed, options).run.checks.contains {

@@ -59,9 +59,9 @@ extension FixSearch {
   ) -> Trial {
     var options: RunOptions = RunOptions()
     options.store = .memory
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     options.probesRecovery = false
-    options.mostWork = limit
+    options.workLimit = limit
     do {
       return .finished(try Runner.run(scenario.applying(changes), seed: seed, options).run)
     } catch is OverBudget {
@@ -81,7 +81,7 @@ extension Run {
     }
     // A design that serves few requests has few writes to lose, so it must retain half of the availability.
     let isStillAvailable: Bool = measures.availability * 2 >= lossyRun.measures.availability
-    return isBelievable && losesNothing && promisesHold && isStillAvailable
+    return isBugFree && losesNothing && promisesHold && isStillAvailable
   }
 
   /// Compares by availability, and then by the p99 latency of writes. An unknown latency counts as infinite, which is `.max`.

@@ -7,7 +7,7 @@ import Checking
 extension Run {
   /// Returns the reason why this run's design does not fix `brokenRun`, or nil if the run shows no such reason.
   func reasonToReject(asFixOf brokenRun: Run) -> String? {
-    guard isBelievable else { return "the run shows a bug in the strategy or in Splitbrain" }
+    guard isBugFree else { return "the run shows a bug in the strategy or in Splitbrain" }
     guard let check = checks.first(where: { !$0.isAcceptable(inFixOf: brokenRun) }) else {
       return nil
     }

@@ -61,7 +61,7 @@ extension ResultsFile {
       for row in runs {
         var stored: StoredFindings = StoredFindings()
         stored.checks = checks[row[0], default: []]
-        stored.isBelievable = row[1].isEmpty
+        stored.isBugFree = row[1].isEmpty
         stored.context = try Self.context(of: row)
         for (metric, text) in zip(metrics, row.dropFirst(Self.contextColumns.count)) {
           stored.values[metric.name] = Double(text)

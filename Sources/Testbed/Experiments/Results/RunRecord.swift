@@ -30,7 +30,7 @@ package struct RunRecord: Sendable {
   let ownFigures: [(name: String, value: Double)]
   let checks: [Check]
   let events: [Event]
-  /// Bugs of ours and slips of the strategy.
+  /// Internal errors and strategy bugs.
   package let complaints: [String]
 
   /// The `cause` of the check `assumptions`, if no fault broke any.

@@ -66,14 +66,14 @@ package struct StoredFindings {
   package var metricNames: Set<String> = []
   package var requirements: [RunFindings.Limit] = []
   /// False if the run had an internal error or a strategy bug.
-  package var isBelievable: Bool = true
+  package var isBugFree: Bool = true
 
   package init() {}
 
   /// The findings in the current form.
   package var findings: RunFindings {
     var findings: RunFindings = RunFindings(
-      checks: checks.map(checkRecord), isBelievable: isBelievable, context: completedContext,
+      checks: checks.map(checkRecord), isBugFree: isBugFree, context: completedContext,
       values: values)
     findings.requirements = requirements
     return findings

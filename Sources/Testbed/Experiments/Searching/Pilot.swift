@@ -39,7 +39,7 @@ struct Pilot: Sendable {
     guard scenario.script == nil else { return }
     let run: Run = try watchFailovers(scenario, seconds: 1)
     // A node that has hung would hang in each further run.
-    guard run.isBelievable else { return }
+    guard run.isBugFree else { return }
     hasPrimary = !run.roles.isEmpty
     if failover == nil, hasPrimary { try watchFailovers(scenario, seconds: 4) }
     if scenario.externalStrategy == nil {

@@ -98,7 +98,7 @@ extension Run {
   }
 
   /// Whether it broke in this way, and can be believed.
-  func shows(_ signature: Signature) -> Bool { isBelievable && signatures.contains(signature) }
+  func shows(_ signature: Signature) -> Bool { isBugFree && signatures.contains(signature) }
 
   /// The counterexample of a signature. That of a metric or a limit only states the value.
   package func anomaly(of signature: Signature) -> Anomaly? {

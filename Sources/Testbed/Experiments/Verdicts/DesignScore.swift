@@ -70,7 +70,7 @@ package struct DesignScore {
   /// Why a decision rules the design out or leaves it open, as a sentence.
   package private(set) var objection: Objection?
   /// Whether a swarm drew the faults.
-  package private(set) var isSwarm: Bool = false
+  package private(set) var hasRandomFaults: Bool = false
   package private(set) var lost: Total = Total()
   package private(set) var discarded: Total = Total()
   package private(set) var lostUpdates: Total = Total()
@@ -146,7 +146,7 @@ package struct DesignScore {
   private mutating func addVerdicts(of run: RunFindings) {
     let (outcome, isConclusive) = (run.outcome, run.isConclusive)
     outcomes[outcome, default: 0] += 1
-    isSwarm = run.isDrawn
+    hasRandomFaults = run.isDrawn
     for check in run.checks {
       let index: Int = checks.firstIndex { $0.name == check.name } ?? checks.count
       if index == checks.count { checks.append(CheckTally(check)) }

@@ -19,7 +19,7 @@ package struct Harm {
     case lostService = "lost service"
 
     /// Conflicts and outages are costs that a design accepts, so they are yellow.
-    package var tone: Validity {
+    package var severity: Validity {
       [.discardedWrites, .lostUpdates, .lostService].contains(self) ? .unknown : .violated
     }
   }

@@ -83,7 +83,7 @@ extension PresetTable.Row {
     sides[side].runs += 1
     for check in run.checks {
       let failure = PresetTable.Failure(
-        seed: run.seed, outcome: run.isBelievable ? check.outcome : .unknown,
+        seed: run.seed, outcome: run.isBugFree ? check.outcome : .unknown,
         reason:
           "\(check.name): \(check.verdict.validity.rawValue) (expected \(check.expectation)): \(check.verdict.explanation)"
       )

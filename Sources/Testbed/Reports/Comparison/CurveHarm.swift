@@ -43,7 +43,8 @@ struct CurveHarm {
       let others = same.dropFirst().map(\.value)
       let again = others.isEmpty ? "" : " That also happened at \(Phrase.list(others, most: 6))."
       return Document.Cell(
-        "At \(axis.path)=\(same[0].value), \(same[0].harm.sentence)\(again)", same[0].harm.kind.tone
+        "At \(axis.path)=\(same[0].value), \(same[0].harm.sentence)\(again)",
+        same[0].harm.kind.severity
       )
     }
   }

@@ -141,7 +141,7 @@ package final class RunFolder: Sendable {
       ("name", .string(name)), ("scenario", text(run.scenario)), ("variant", text(run.variant)),
       ("strategy", text(run.strategy)), ("outcome", text(run.outcome)),
       ("requirementsVerdict", .string(outcome.requirementsVerdict.rawValue)),
-      ("harm", text(outcome.harms.worst?.rawValue)), ("tone", .string(outcome.tone.rawValue)),
+      ("harm", text(outcome.harms.worst?.rawValue)), ("tone", .string(outcome.severity.rawValue)),
       ("seed", run.seed.map(JSON.seed) ?? .null),
       ("broken", .array(run.violatedChecks.map { .string($0.name) })),
       ("lost", number(findings[.lostAcknowledgedWrites])),
@@ -151,7 +151,7 @@ package final class RunFolder: Sendable {
       ("seedText", text(run.seed.map { String($0) })),
       ("page", .string("/runs/" + escaped(name))),
     ]
-    let rank = [Validity.violated, .unknown].firstIndex(of: outcome.worst) ?? 2
+    let rank = [Validity.violated, .unknown].firstIndex(of: outcome.overallVerdict) ?? 2
     return Summary(
       name: name, design: run.designName, findings: run.findings, fields: fields,
       order: (rank, run.scenario ?? "", run.variant ?? "", run.seed ?? 0, name))

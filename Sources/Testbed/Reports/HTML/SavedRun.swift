@@ -75,7 +75,7 @@ package struct SavedRun: Decodable, Sendable {
       own.reading = check.finding
       return own
     }
-    stored.isBelievable = complaints?.isEmpty != false
+    stored.isBugFree = complaints?.isEmpty != false
     stored.context = context
     stored.metricNames = Set((figures ?? [:]).keys)
     stored.values = (figures ?? [:]).compactMapValues { $0?.value }
@@ -115,7 +115,8 @@ package struct SavedRun: Decodable, Sendable {
   func page(named name: String, report: String, more: [Document.Section]) -> String {
     let score: DesignScore = score
     let problems = [
-      score.outcome == .holds ? nil : "The run's outcome is: \(score.outcome.outcomeText).",
+      score.checksVerdict == .holds
+        ? nil : "The run's outcome is: \(score.checksVerdict.outcomeText).",
       score.requirementSentence(subject: designName),
     ]
     let note =
@@ -123,7 +124,7 @@ package struct SavedRun: Decodable, Sendable {
     var document = Document(
       title: [scenario ?? name, seed.map { "seed \($0)" }].compactMap(\.self).joined(
         separator: ", "),
-      headline: problems.compactMap(\.self).joined(separator: " "), verdict: score.worst,
+      headline: problems.compactMap(\.self).joined(separator: " "), verdict: score.overallVerdict,
       sections: [Document.Section("Saved report", .main, [.note(note), .code([report])])] + more,
       scope: name)
     document.scorecard = ScoreTable(scenario ?? name, [score])

@@ -19,11 +19,11 @@ struct SeedGrid {
     var details: Details?
 
     var isNotable: Bool { outcome != .holds || !harms.isEmpty }
-    var harmTone: Validity { harms.worst?.tone ?? .holds }
+    var harmSeverity: Validity { harms.worst?.severity ?? .holds }
 
     fileprivate var style: String {
       if outcome == .violated { return "failed" }
-      if harmTone == .violated { return "lossy" }
+      if harmSeverity == .violated { return "lossy" }
       return outcome == .unknown ? "unsure" : isNotable ? "harmed" : "fine"
     }
 

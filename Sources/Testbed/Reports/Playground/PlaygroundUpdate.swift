@@ -69,7 +69,7 @@ package enum PlaygroundUpdate {
     let scorecard: ScoreTable = ScoreTable(runs)
     let harms: [[Harm]] = scorecard.designs.map(scorecard.harms)
     return harms.firstIndex { $0.contains { $0.kind == .brokenRule } }
-      ?? harms.firstIndex { $0.contains { $0.kind.tone == .violated } } ?? 0
+      ?? harms.firstIndex { $0.contains { $0.kind.severity == .violated } } ?? 0
   }
 
   /// - Parameters:

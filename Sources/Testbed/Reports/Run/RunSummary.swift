@@ -42,7 +42,7 @@ extension Run {
   }
 
   private func failureSummary(of checks: [Check]) -> String? {
-    guard isBelievable else { return "Inconclusive: a bug invalidated this run" }
+    guard isBugFree else { return "Inconclusive: a bug invalidated this run" }
     let verdict: Validity = outcomeOfChecks
     guard verdict != .holds else { return nil }
     let wrong = checks.filter { $0.outcome == verdict }

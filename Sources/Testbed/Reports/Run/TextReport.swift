@@ -45,7 +45,7 @@ package struct TextReport {
       lines.append("")
     }
     lines += run.complaints.map { "  " + $0.prefix { isForFile || $0 != "\n" } }
-    if !run.isBelievable { lines.append("") }
+    if !run.isBugFree { lines.append("") }
     lines.append("  " + conclusion(run))
     if run.isSimulated { lines.append("  replay: \(replay) --seed \(run.seed)") }
     return lines.joined(separator: "\n") + "\n"
@@ -131,7 +131,7 @@ package struct TextReport {
 
   private func conclusion(_ run: Run) -> String {
     let outcome = DesignScore(run)
-    return style.painted(run.failureSummary ?? outcome.outcomeText, outcome.tone)
+    return style.painted(run.failureSummary ?? outcome.outcomeText, outcome.severity)
   }
 }
 

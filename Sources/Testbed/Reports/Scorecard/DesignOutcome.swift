@@ -8,14 +8,14 @@ extension DesignScore {
   /// "passed", "lost writes", "1 requirement not met" or "failed, 2 requirements unknown".
   var outcomeText: String {
     guard requirementsVerdict != .holds else {
-      return (outcome == .holds ? harms.worst?.rawValue : nil) ?? outcome.outcomeText
+      return (checksVerdict == .holds ? harms.worst?.rawValue : nil) ?? checksVerdict.outcomeText
     }
     let count: String = Phrase.count(requirements.texts(requirementsVerdict).count, "requirement")
     let unmet: String = "\(count) \(requirementsVerdict == .violated ? "not met" : "unknown")"
-    return outcome == .holds ? unmet : "\(outcome.outcomeText), \(unmet)"
+    return checksVerdict == .holds ? unmet : "\(checksVerdict.outcomeText), \(unmet)"
   }
 
-  var badge: Markup { .badge(outcomeText, tone) }
+  var badge: Markup { .badge(outcomeText, severity) }
 
   /// A sentence that names the unmet requirements; nil if all are met.
   func requirementSentence(subject: String) -> String? {

@@ -11,8 +11,8 @@ extension ScoreTable {
   var heldPromises: String? {
     let own: [DesignScore] = designs.filter { $0.fixLabel == nil }
     // A comparison of designs that did harm has more important things to say.
-    let hasRoom: Bool = own.count == 1 || own.allSatisfy { $0.tone != .violated }
-    guard hasRoom, own.allSatisfy({ $0.worst == .holds }) else { return nil }
+    let hasRoom: Bool = own.count == 1 || own.allSatisfy { $0.severity != .violated }
+    guard hasRoom, own.allSatisfy({ $0.overallVerdict == .holds }) else { return nil }
     let lists: [String?] = own.map { $0.heldPromises(besides: ruleNames) }
     let parts: [String] = lists.compactMap(\.self).distinct.map { list in
       let names: [String] = zip(own, lists).filter { $1 == list }.map(\.0.name)

@@ -58,7 +58,7 @@ extension DesignScore {
     let text: String? = Self.text(of: spread(.availability), .availability)
     guard lostService != nil || tied.count > 0 else { return Document.Cell(text ?? "-") }
     if endlessLosses.runs > 0 { return Document.Cell("✗ \(text ?? "not always")", .violated) }
-    return Document.Cell("! \(text ?? "not always")", Harm.Kind.lostService.tone)
+    return Document.Cell("! \(text ?? "not always")", Harm.Kind.lostService.severity)
   }
 
   var recoveryCell: Document.Cell { recoveryCell(spread(.rto), strandedRuns: stranded.runs) }

@@ -126,13 +126,13 @@ struct ScoreTable {
           $0.runs.keys.max() == .unknown
         }
         return harms(of: design).filter { $0.shared == nil && $0.kind != .lostService }
-          .map { Cell($0.sentence, $0.kind.tone) }
+          .map { Cell($0.sentence, $0.kind.severity) }
           + unknown.map {
             let runs = design.share($0.runs[.unknown] ?? 0)
             return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
           }
       }.distinct(by: \.text) + sharedHarms + lostService
-    let isClear: Bool = designs.allSatisfy { $0.worst == .holds && $0.conclusiveRuns > 0 }
+    let isClear: Bool = designs.allSatisfy { $0.overallVerdict == .holds && $0.conclusiveRuns > 0 }
     guard all.isEmpty, isClear, isComplete else { return all }
     let facts = [
       names.isEmpty ? nil : names.count == 1 ? "\"\(names[0])\" held" : "every rule held",
@@ -150,7 +150,7 @@ struct ScoreTable {
   private var sharedHarms: [Cell] {
     designs.flatMap(harms).filter { $0.shared != nil }.distinct(by: \.shared).map { harm in
       let names: String? = subject { harms(of: $0).contains { $0.shared == harm.shared } }
-      return Cell((names.map { "\($0): " } ?? "") + (harm.shared ?? ""), harm.kind.tone)
+      return Cell((names.map { "\($0): " } ?? "") + (harm.shared ?? ""), harm.kind.severity)
     }
   }
 
@@ -171,7 +171,7 @@ struct ScoreTable {
     }
     return groups.map { loss, members in
       let names: String? = members.count == designs.count ? nil : Phrase.list(members.map(\.name))
-      return Cell(members[0].sentence(on: loss, of: names), Harm.Kind.lostService.tone)
+      return Cell(members[0].sentence(on: loss, of: names), Harm.Kind.lostService.severity)
     }
   }
 

@@ -54,7 +54,7 @@ package struct KillTable: RunTable {
 
   package var flags = TableFlags()
   package private(set) var rows: [Row] = []
-  /// Bugs of ours, and slips of strategies, that showed up in any run.
+  /// Internal errors and strategy bugs that occurred in any run.
   package private(set) var complaints: [String] = []
 
   package init() {}

@@ -56,7 +56,7 @@ extension ResultsReport {
     }
     let notable: [Int] = cells.indices.filter { cells[$0].isNotable }
     for place in notable.sorted(by: {
-      (cells[$0].outcome, cells[$0].harmTone) > (cells[$1].outcome, cells[$1].harmTone)
+      (cells[$0].outcome, cells[$0].harmSeverity) > (cells[$1].outcome, cells[$1].harmSeverity)
     }).prefix(
       SeedGrid.mostTimelines)
     {

@@ -12,7 +12,7 @@ package protocol RunTable {
   mutating func add(_ run: Run, of scenario: Scenario, path: String)
   /// Whether all came out as it should.
   var verdict: Validity { get }
-  /// Bugs of ours, and slips of strategies, that showed up in any run.
+  /// Internal errors and strategy bugs that occurred in any run.
   var complaints: [String] { get }
 }
 

@@ -20,7 +20,7 @@ extension SweepReport {
   var scoreTable: ScoreTable {
     let designs = groups.map { group in
       var score = group.score
-      if score.isSwarm { score.brokenAssumptions = [:] }
+      if score.hasRandomFaults { score.brokenAssumptions = [:] }
       return score
     }
     return ScoreTable(groups.first?.scenario ?? "", designs)
@@ -56,7 +56,7 @@ extension SweepReport {
       }
     }
     let notes = finished.flatMap { group in
-      let assumptions = group.score.isSwarm ? group.assumptionNotes : []
+      let assumptions = group.score.hasRandomFaults ? group.assumptionNotes : []
       return (group.requirementNotes + group.overloadNote + assumptions + group.lackOfEvidence).map
       {
         "\(group.title): \($0)"

@@ -51,7 +51,7 @@ package struct SweepReport {
     var assumptionNotes: [String] {
       let counts = score.brokenAssumptions.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
       return counts.prefix(BrokenAssumption.allCases.count).map { text, count in
-        if !score.isSwarm {
+        if !score.hasRandomFaults {
           return "a broken assumption waived promises in \(share(count)): \(text)"
         }
         return BrokenAssumption(rawValue: text)?.isFromFault == false
@@ -73,9 +73,9 @@ package struct SweepReport {
   private let keepsSamples: Bool
   /// The worst outcome so far. It is unknown without any run.
   package var verdict: Validity {
-    runs == 0 ? .unknown : groups.map(\.score.outcome).reduce(.holds, max)
+    runs == 0 ? .unknown : groups.map(\.score.checksVerdict).reduce(.holds, max)
   }
-  /// Bugs of ours and slips of the strategy in any run, with the seed.
+  /// Internal errors and strategy bugs in any run, with the seed.
   package private(set) var complaints: [String] = []
   /// The seed of the first run that did not come out as it should.
   package private(set) var firstBadSeed: UInt64?
@@ -142,8 +142,8 @@ package struct SweepReport {
       groups[place].samples.append(sample)
       let outcome = DesignScore(run.designName, [findings])
       // Violations that nothing rules out must leave room for the failures.
-      let isSevere = outcome.worst != .holds || outcome.tone == .violated
-      if outcome.tone != .holds,
+      let isSevere = outcome.overallVerdict != .holds || outcome.severity == .violated
+      if outcome.severity != .holds,
         groups[place].timelines.count < SeedGrid.mostTimelines / (isSevere ? 1 : 4)
       {
         groups[place].timelines[run.seed] = RunRecord.events(of: run)

@@ -80,7 +80,7 @@ extension RunExecution {
     details.commitsForgotten = world.commitsForgotten
     details.wasForced = world.wasForced
     details.defects = defects + world.defects
-    details.slips = world.slips
+    details.strategyBugs = world.strategyBugs
     details.dataTables = world.journal?.tables ?? []
     details.rowChanges = world.journal?.changes ?? RowChanges()
     details.declinedRows = world.journal?.declined ?? RowChanges()

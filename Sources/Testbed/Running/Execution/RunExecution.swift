@@ -173,7 +173,7 @@ struct RunExecution: ~Copyable {
 
   var isOverBudget: Bool {
     if options.isCancelled?() == true { return true }
-    guard let most = options.mostWork else { return false }
+    guard let most = options.workLimit else { return false }
     let bytes: Int = world.network.links.reduce(0) { $0 + $1.bytes }
     return simulationWork(events: world.events, bytes: bytes) > most
   }
@@ -402,7 +402,7 @@ struct RunExecution: ~Copyable {
     let isMeasured = purpose.isMeasurement
     let step = isMeasured ? max(scenario.duration / 500, .milliseconds(1)) : .milliseconds(250)
     let isWatched: Bool =
-      !isMeasured || options.progress != nil || options.mostWork != nil
+      !isMeasured || options.progress != nil || options.workLimit != nil
       || options.isCancelled != nil
     while isWatched, world.now + step < instant {
       if isFinished || isOverBudget { return }

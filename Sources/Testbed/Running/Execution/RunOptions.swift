@@ -21,7 +21,7 @@ public struct RunOptions: Sendable {
   package var describe: Range<Int>?
   /// Whether to check only the guarantees that a decision depends on, which are the promised,
   /// expected and required ones. A guarantee that another promise implies is skipped.
-  package var judgesDemandsAlone = false
+  package var checksOnlyRequired = false
   /// Whether to check the replicas' invariants after every input. They are always checked for one seed in eight.
   package var checksInvariants = RunOptions.isDebug
   /// The point at which the run forks with different randomness, or nil to follow the seed
@@ -38,7 +38,7 @@ public struct RunOptions: Sendable {
   /// recovery probes are sparser.
   package var predictsLiveRun = false
   /// A run whose load needs more than this `work` is abandoned with `OverBudget`.
-  package var mostWork: Int?
+  package var workLimit: Int?
   /// Returns true if the run has been cancelled. The run is then abandoned with `OverBudget`.
   package var isCancelled: (@Sendable () -> Bool)?
   /// Whether the recording has snapshots of the regions' data during the load.
@@ -83,7 +83,7 @@ public struct RunOptions: Sendable {
   package static var forDecisions: RunOptions {
     var options = RunOptions()
     options.store = .memory
-    options.judgesDemandsAlone = true
+    options.checksOnlyRequired = true
     return options
   }
 
@@ -131,7 +131,7 @@ package struct Branch: Sendable, Hashable {
   }
 }
 
-/// A run exceeded `RunOptions.mostWork`, or was cancelled.
+/// A run exceeded `RunOptions.workLimit`, or was cancelled.
 package struct OverBudget: Error {}
 
 /// A deterministic estimate of what a simulation costs, in events. Large messages take longer to handle.

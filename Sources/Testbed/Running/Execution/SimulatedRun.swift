@@ -45,7 +45,7 @@ package struct SimulatedRun: Sendable {
     let repeats = (traces || options.probesRecovery || isAsked) && !scenario.faults.isEmpty
     if scenario.externalStrategy != nil {
       // A node that has failed would fail again, which can take long.
-      guard recording.simulation?.slips.isEmpty == true else { return }
+      guard recording.simulation?.strategyBugs.isEmpty == true else { return }
       if repeats || options.probesRecovery { try testNode(of: scenario, inFull: repeats) }
     }
     if repeats, recording.nondeterminism == nil {

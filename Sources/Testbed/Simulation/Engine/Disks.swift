@@ -50,16 +50,16 @@ public enum DiskDamage: String, Sendable, CaseIterable {
 
 /// The active faults of one disk.
 struct DiskState {
-  struct Spoilt {
+  struct ActiveFault {
     /// The number of the scenario's fault.
     let number: Int
-    let what: DiskFault
+    let behavior: DiskFault
     var syncs = 0
     var hasLied = false
   }
 
   /// The active faults, in the order in which they began.
-  var faults: [Spoilt] = []
+  var faults: [ActiveFault] = []
   /// The number of commits that the disk has reported as synced, but that are not durable.
   var claimed = 0
 }
@@ -72,7 +72,7 @@ extension World {
   mutating func slowness(ofDisk region: Int) -> Duration {
     var sum = Duration.zero
     for fault in faults.disks[region]?.faults ?? [] {
-      let delay = max(fault.what.delay(fault.syncs), fault.what.stallsUntil - now)
+      let delay = max(fault.behavior.delay(fault.syncs), fault.behavior.stallsUntil - now)
       guard delay > .zero else { continue }
       faults.effects[fault.number, default: 0] += 1
       sum = sum + delay
@@ -89,7 +89,7 @@ extension World {
     let commits = stores[region].unsynced
     for (place, fault) in (faults.disks[region]?.faults ?? []).enumerated() where commits > 0 {
       faults.disks[region]?.faults[place].syncs += 1
-      let sync = fault.what.sync(fault.syncs)
+      let sync = fault.behavior.sync(fault.syncs)
       switch sync {
       case .done: continue
       case .claimed:
@@ -109,14 +109,17 @@ extension World {
     return true
   }
 
-  mutating func spoilDisk(of region: Int, _ what: DiskFault, by fault: Int) {
-    faults.disks[region, default: DiskState()].faults.append(.init(number: fault, what: what))
+  mutating func beginDiskFault(in region: Int, _ behavior: DiskFault, by fault: Int) {
+    faults.disks[region, default: DiskState()].faults.append(
+      .init(number: fault, behavior: behavior))
   }
 
   /// Ends a disk fault. If the fault left acknowledged syncs in a volatile cache, the cache is
   /// flushed.
-  mutating func mendDisk(of region: Int, _ what: DiskFault, by fault: Int) {
-    func ends(_ one: DiskState.Spoilt) -> Bool { one.number == fault && one.what.text == what.text }
+  mutating func endDiskFault(in region: Int, _ behavior: DiskFault, by fault: Int) {
+    func ends(_ active: DiskState.ActiveFault) -> Bool {
+      active.number == fault && active.behavior.text == behavior.text
+    }
     let hasLied = faults.disks[region]?.faults.contains { ends($0) && $0.hasLied } ?? false
     faults.disks[region]?.faults.removeAll(where: ends)
     if hasLied, servers[region].isUp, !servers[region].isBusy { _ = sync(region) }

@@ -81,7 +81,7 @@ extension World {
   private func delayOfSync(at region: Int) -> Duration? {
     guard machine.durability == .afterSync, let disk = faults.disks[region] else { return .zero }
     let now: Instant = now
-    guard disk.faults.allSatisfy({ $0.what.stallsUntil < now }) else { return nil }
-    return disk.faults.reduce(.zero) { $0 + $1.what.delay($1.syncs) }
+    guard disk.faults.allSatisfy({ $0.behavior.stallsUntil < now }) else { return nil }
+    return disk.faults.reduce(.zero) { $0 + $1.behavior.delay($1.syncs) }
   }
 }

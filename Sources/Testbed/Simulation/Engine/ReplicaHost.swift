@@ -17,7 +17,7 @@ package struct Effects<Message: Payload>: Sendable {
   /// The timers set, with their delays.
   package let timers: [(timer: TimerID, after: Duration)]
   /// The strategy bugs, which are illegal actions and failed calls of `node.assert`.
-  package let slips: [String]
+  package let strategyBugs: [String]
 }
 
 /// A region's replica with its node and its database.
@@ -68,7 +68,7 @@ package struct Effects<Message: Payload>: Sendable {
     return Effects(
       messages: node.outgoing.map { outgoing in
         (outgoing.message, node.topology.ids.filter { outgoing.to >> UInt64($0.raw) & 1 == 1 })
-      }, replies: node.replies, timers: node.timers, slips: node.slips)
+      }, replies: node.replies, timers: node.timers, strategyBugs: node.strategyBugs)
   }
 
   /// Runs inputs as one batch, and makes its writes durable. The batch's effects remain in `node`.
@@ -80,7 +80,7 @@ package struct Effects<Message: Payload>: Sendable {
     take(input)
     if store.commit() { store.synced() }
     if let misuse = store.misuse {
-      node.slips.append(misuse)
+      node.strategyBugs.append(misuse)
       store.misuse = nil
     }
   }
@@ -96,7 +96,7 @@ package struct Effects<Message: Payload>: Sendable {
     node.outgoing.removeAll(keepingCapacity: true)
     node.replies.removeAll(keepingCapacity: true)
     node.timers.removeAll(keepingCapacity: true)
-    node.slips.removeAll(keepingCapacity: true)
+    node.strategyBugs.removeAll(keepingCapacity: true)
     node.succession = Succession()
   }
 }

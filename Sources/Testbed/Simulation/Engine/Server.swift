@@ -203,7 +203,8 @@ extension World {
     guard waiting >= Server.flood else { return }
     blame(
       region, on: "its queue",
-      "has \(waiting) queued messages, more than it can ever process; the run was stopped")
+      "has \(waiting) queued messages, more than it can ever process; the run was stopped",
+      isFlood: true)
     isFlooded = true
   }
 
@@ -337,7 +338,7 @@ extension World {
     let surviving = min(crashRandom[region].below(unsynced + 1), unsynced - losing)
     countForgotten(region, surviving: surviving)
     journal?.now = now
-    stores[region].crash(surviving: surviving, &debrisRandom[region])
+    stores[region].crash(surviving: surviving, &tornWriteRandom[region])
     admission?.crashed(Region.ID(region), &self)
     return caught
   }

@@ -96,13 +96,13 @@ extension ReplicaHost {
     }
     while world.inspectsMessages, seen.messages < node.outgoing.count {
       if let objection = world.objection(toSending: node.outgoing[seen.messages].message) {
-        node.slips.append(objection)
+        node.strategyBugs.append(objection)
       }
       seen.messages += 1
     }
-    if !node.slips.isEmpty {
-      for slip in node.slips { world.blame(region, on: input(node.topology), slip) }
-      node.slips.removeAll()
+    if !node.strategyBugs.isEmpty {
+      for bug in node.strategyBugs { world.blame(region, on: input(node.topology), bug) }
+      node.strategyBugs.removeAll()
     }
     if world.isTraced {
       world.traceInput(

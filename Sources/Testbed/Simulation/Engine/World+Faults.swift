@@ -29,8 +29,8 @@ extension World {
     }
     faults.disturbances = []
     for region in 0..<topology.count {
-      for fault in faults.disks[region]?.faults ?? [] {
-        mendDisk(of: region, fault.what, by: fault.number)
+      for active in faults.disks[region]?.faults ?? [] {
+        endDiskFault(in: region, active.behavior, by: active.number)
       }
       endSkew(region)
       clocks[region] = clocks[region].corrected(at: now)
@@ -57,12 +57,14 @@ extension World {
       if let rule = faults.rules.removeValue(forKey: tag) { network.remove(rule.id) }
     case .crash(let target): beginCrash(of: resolve(target), by: fault)
     case .restart(let target): endCrash(of: resolve(target), by: fault)
-    case .spoilDisk(let target, let what): spoilDisk(of: resolve(target), what, by: fault)
-    case .mendDisk(let target, let what): mendDisk(of: resolve(target), what, by: fault)
+    case .spoilDisk(let target, let behavior):
+      beginDiskFault(in: resolve(target), behavior, by: fault)
+    case .mendDisk(let target, let behavior): endDiskFault(in: resolve(target), behavior, by: fault)
     case .damage(let target, let damage):
       let region = resolve(target)
+      // Only the disk of a stopped server can be damaged.
       guard !servers[region].isUp else { return }
-      stores[region].damage(damage, &debrisRandom[region])
+      stores[region].damage(damage, &tornWriteRandom[region])
       faults.corruptedDisks[region] = fault
     case .pause(let target):
       let region = resolve(target)
@@ -81,7 +83,7 @@ extension World {
       clocks[region].addDrift(drift, at: now)
     case .command(let command, let target):
       dispatch(command, to: resolve(target), for: fault)
-    case .link(let order): give(order, for: fault)
+    case .link(let order): send(order, for: fault)
     case .scale(let region, let replicas):
       faults.effects[fault, default: 0] += 1
       scale(region, to: replicas)

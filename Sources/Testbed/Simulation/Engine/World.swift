@@ -139,9 +139,9 @@ extension Driver {
 
   var faults = FaultState()
   /// Random number generators for crashes, by region. `crashRandom` chooses how many unsynced
-  /// commits survive, and `debrisRandom` chooses the torn writes that the other commits leave.
+  /// commits survive, and `tornWriteRandom` chooses the torn writes that the other commits leave.
   var crashRandom: [Random]
-  var debrisRandom: [Random]
+  var tornWriteRandom: [Random]
   /// Whether the strategy has ignored an operator's command. Commands then do not count as effects
   /// of a fault.
   @usableFromInline var ignoresOrders = false
@@ -165,8 +165,8 @@ extension Driver {
 
   // MARK: Detection of strategy bugs
 
-  /// The strategy bugs found so far, in order of occurrence (Slips.swift).
-  package internal(set) var slips: [Slip] = []
+  /// The strategy bugs found so far, in order of occurrence (StrategyBugs.swift).
+  package internal(set) var strategyBugs: [StrategyBug] = []
   /// Whether the replicas' invariants are checked after every input. The invariants assume that
   /// synced writes are durable, so checking stops once a disk has lost such writes.
   @usableFromInline package var checksInvariants = false
@@ -229,7 +229,7 @@ extension Driver {
     self.seed = seed
     servers = UniqueArray(count: topology.count) { Server() }
     crashRandom = topology.regions.map { Random(seed: seed, stream: "crash/\($0)") }
-    debrisRandom = topology.regions.map { Random(seed: seed, stream: "debris/\($0)") }
+    tornWriteRandom = topology.regions.map { Random(seed: seed, stream: "debris/\($0)") }
     if machine.processor.cores > 1 {
       applyWorkers = Array(repeating: ApplyWorker(), count: topology.count * topology.count)
     }
@@ -258,7 +258,7 @@ extension Driver {
     network.branch(number)
     for region in crashRandom.indices {
       crashRandom[region].branch(number)
-      debrisRandom[region].branch(number)
+      tornWriteRandom[region].branch(number)
     }
   }
 

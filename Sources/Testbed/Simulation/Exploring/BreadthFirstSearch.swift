@@ -36,7 +36,7 @@ extension StateSpace {
         appendChoices(of: state, to: &choices)
         for choice in choices where mayBeNew(after: state, choice, seen) {
           guard let successor = self.state(after: state, choice) else { continue }
-          guard seen.insert(successor.fingerprint) || slip != nil else { continue }
+          guard seen.insert(successor.fingerprint) || bug != nil else { continue }
           origins.append(Origin(number, choice))
           served = max(served, successor.conversation.served)
           if let what = objection(to: successor, &judged) {
@@ -61,7 +61,7 @@ extension StateSpace {
   @inlinable func mayBeNew(after state: State, _ choice: Choice, _ seen: FingerprintSet) -> Bool {
     guard choice.kind == .message else { return true }
     let transition = delivery(Int(choice.place), in: state)
-    guard transition.replies.isEmpty, transition.slip == nil else { return true }
+    guard transition.replies.isEmpty, transition.bug == nil else { return true }
     return !transition.isIdle(on: state.machines[transition.machine.region])
       && !seen.contains(state.fingerprint(after: transition, of: Int(choice.place)))
   }

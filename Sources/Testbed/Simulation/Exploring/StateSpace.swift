@@ -22,7 +22,7 @@ where Kind.Member: Hashable {
   /// The responses that clients received in the last step.
   @usableFromInline @exclusivity(unchecked) var answers: [(client: Int, outcome: Outcome)] = []
   /// A strategy bug that was detected in the last step, or before the first step.
-  @usableFromInline @exclusivity(unchecked) var slip: String?
+  @usableFromInline @exclusivity(unchecked) var bug: String?
   /// The number of inputs that replicas have handled.
   @usableFromInline @exclusivity(unchecked) var inputs = 0
   /// A bit mask of the regions whose tables an input has changed.
@@ -58,7 +58,7 @@ where Kind.Member: Hashable {
     guard let first = beginning() else {
       return Exploration(.defect("the regions do not quiesce before the clients start"))
     }
-    if let slip { return Exploration(.defect("before the clients start, \(slip)")) }
+    if let bug { return Exploration(.defect("before the clients start, \(bug)")) }
     if let schedule = plan.schedule { return follow(schedule, from: first) }
     changedRegions = 0
     hasSentMessage = false
@@ -129,7 +129,7 @@ where Kind.Member: Hashable {
     let place = Int(choice.place)
     let region = region(of: choice, in: state)
     answers.removeAll(keepingCapacity: true)
-    slip = nil
+    bug = nil
     switch choice.kind {
     case .question:
       next.conversation.ask(place)
@@ -200,7 +200,7 @@ where Kind.Member: Hashable {
 
   @inlinable func apply(_ transition: Transition<Member>, to state: inout State) {
     inputs += 1
-    slip = transition.slip ?? slip
+    bug = transition.bug ?? bug
     state.machines[transition.machine.region] = transition.machine
     for flight in transition.sent { state.send(flight) }
     for reply in transition.replies where state.conversation.answer(reply.request, reply.outcome) {
@@ -210,7 +210,7 @@ where Kind.Member: Hashable {
 
   /// Returns a description of a violation in the state after a step, or nil if there is none.
   @inlinable func objection(to state: State, _ judged: inout FingerprintSet) -> String? {
-    if let slip { return slip }
+    if let bug { return bug }
     let invariants = state.machines.map { $0.replica.invariantState }
     if let broken = Member.brokenInvariant(among: invariants) { return broken }
     guard !answers.isEmpty, judged.insert(state.conversation.fingerprint) else { return nil }

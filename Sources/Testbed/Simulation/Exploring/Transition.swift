@@ -11,21 +11,21 @@ import Histories
   @usableFromInline let sent: [Flight<Member.Message>]
   @usableFromInline let replies: [(request: Request.ID, outcome: Outcome)]
   /// A strategy bug or a violated invariant that the input revealed.
-  @usableFromInline let slip: String?
+  @usableFromInline let bug: String?
 
   @inlinable init(
     to machine: MachineState<Member>, sent: [Flight<Member.Message>],
-    replies: [(request: Request.ID, outcome: Outcome)], slip: String?
+    replies: [(request: Request.ID, outcome: Outcome)], bug: String?
   ) {
     self.machine = machine
     self.sent = sent
     self.replies = replies
-    self.slip = slip
+    self.bug = bug
   }
 
   /// Returns whether the transition leaves the machine's state unchanged, and has no effects.
   @inlinable func isIdle(on before: MachineState<Member>) -> Bool {
-    sent.isEmpty && replies.isEmpty && slip == nil && machine.fingerprint == before.fingerprint
+    sent.isEmpty && replies.isEmpty && bug == nil && machine.fingerprint == before.fingerprint
   }
 }
 
@@ -86,7 +86,7 @@ extension StateSpace {
     return Transition(
       to: MachineState(region, replica, store.tables, alarms, host.pointee.node.random),
       sent: sent, replies: host.pointee.node.replies.isEmpty ? [] : host.pointee.node.replies,
-      slip: broken.map { "the strategy violates an invariant: \($0)" }
-        ?? host.pointee.node.slips.first)
+      bug: broken.map { "the strategy violates an invariant: \($0)" }
+        ?? host.pointee.node.strategyBugs.first)
   }
 }

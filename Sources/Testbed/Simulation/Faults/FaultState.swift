@@ -53,7 +53,7 @@ struct FaultState {
   /// For each region, the fault from whose backup it will restart.
   var restoring: [Int: Int] = [:]
   /// The active faults outside the database, such as those of routing or capacity.
-  var disturbances: [(fault: Int, what: Disturbance)] = []
+  var disturbances: [(fault: Int, disturbance: Disturbance)] = []
 
   // MARK: Effects
 

@@ -77,7 +77,7 @@ extension Options {
 
 extension World {
   /// Sends an order to both ends of its link. A region that is down misses the order.
-  mutating func give(_ order: LinkOrder, for fault: Int) {
+  mutating func send(_ order: LinkOrder, for fault: Int) {
     faults.linkOrderCount += 1
     let command: Command = .link(order, number: faults.linkOrderCount)
     send(command, to: [order.link.from.index, order.link.to.index], for: fault)

@@ -7,14 +7,16 @@
 import Histories
 
 /// A bug in a strategy's own code.
-package struct Slip: Sendable, Hashable {
+package struct StrategyBug: Sendable, Hashable {
   /// The region whose replica performed the illegal action.
   package let region: String
   package let at: Instant
   /// The input that the replica was handling.
   package let input: String
   /// A description of the illegal action.
-  package let what: String
+  package let action: String
+  /// Whether the region's queue of messages overflowed, which also happens far above a design's capacity.
+  package let isFlood: Bool
 
   /// For example, "region b at 1.204000s, on message append from a: replies to a request twice".
   ///
@@ -23,7 +25,7 @@ package struct Slip: Sendable, Hashable {
     let time: String =
       at < start
       ? "\(Instant.zero + (start - at)) before the load" : "at \(Instant.zero + (at - start))"
-    return "region \(region) \(time), on \(input): \(what)"
+    return "region \(region) \(time), on \(input): \(action)"
   }
 }
 
@@ -65,7 +67,7 @@ extension Request.ID {
 
 extension World {
   /// The maximum number of strategy bugs to report. One is enough, and a loop can cause thousands.
-  private static let mostSlips = 20
+  private static let maxStrategyBugs = 20
 
   /// Records the delivery of a request to a region's replica.
   mutating func entrust(_ request: Request.ID, to region: Int) {
@@ -103,9 +105,13 @@ extension World {
   }
 
   /// Records a strategy bug.
-  @usableFromInline mutating func blame(_ region: Int, on input: String, _ what: String) {
-    guard slips.count < Self.mostSlips else { return }
-    slips.append(Slip(region: topology.regions[region], at: now, input: input, what: what))
+  @usableFromInline mutating func blame(
+    _ region: Int, on input: String, _ action: String, isFlood: Bool = false
+  ) {
+    guard strategyBugs.count < Self.maxStrategyBugs else { return }
+    strategyBugs.append(
+      StrategyBug(
+        region: topology.regions[region], at: now, input: input, action: action, isFlood: isFlood))
   }
 
   /// Validates a message that a replica sends. Returns the error, or nil if the message is valid.
