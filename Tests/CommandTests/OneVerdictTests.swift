@@ -97,7 +97,7 @@ import Testing
     if design[.lostAcknowledgedWrites].median ?? 0 > 0 || design[.rto].median == .infinity {
       #expect(required == .violated, note)
     }
-    if run.measures.finalAvailability < 0.5, scenario.yaml.contains("faults: []") {
+    if run.measures.service.finalAvailability < 0.5, scenario.yaml.contains("faults: []") {
       #expect(required != .holds, note)
     }
     if run.verdict == .violated || run.scorecard.verdict(on: "covered") == .violated {

@@ -20,7 +20,7 @@ import Testing
   func aChainClosesAroundAnIsolatedRegionAndTakesItBack(region: String) throws {
     let run = try run(Self.chain, ["faults=[{at: 2s, for: 6s, isolate: \(region)}]"])
     #expect(run.verdict == .holds && run["linearizable"] == .holds && run["converged"] == .holds)
-    let downtime = (1 - run.measures.availability) * 12
+    let downtime = (1 - run.measures.service.availability) * 12
     #expect((2...4).contains(downtime), "\(downtime)")
     #expect(run.marks.keys.contains { $0.contains("copies the whole state") })
   }
@@ -30,7 +30,7 @@ import Testing
       "script=[{at: 6s, client: a/0, op: write, key: x, value: 1}, {at: 7s, client: a/0, op: read, key: x}]"
     let text = Self.chain.replacing("think: 100ms, ", with: "")
     let run = try run(text, [script, "faults=[{at: 1s, for: 9s, isolate: a}]"])
-    #expect(run.measures.ok == 0)
+    #expect(run.measures.requests.ok == 0)
   }
 
   @Test(arguments: [true, false]) func readsInAMinority(areServed: Bool) throws {
@@ -39,7 +39,9 @@ import Testing
       ["workload.mix={read: 1}", "faults=[{at: 1s, for: 10s, isolate: c}]", "strategy.preferred=a"])
     // One of three regions refuses from an election timeout after the cut until it ends.
     let expected = areServed ? 1 : 1 - 9.0 / 12 / 3
-    #expect(abs(run.measures.availability - expected) < 0.04, "\(run.measures.availability)")
+    #expect(
+      abs(run.measures.service.availability - expected) < 0.04,
+      "\(run.measures.service.availability)")
   }
 
   /// Raft's witness has the log, and Galera's arbitrator does not.
@@ -52,7 +54,7 @@ import Testing
         "script=[{at: 4s, client: a/0, op: write, value: 1}]",
         "faults=[{at: 1s, for: 5s, crash: b}, {at: 5s, outage: a}]",
       ])
-    #expect(run.measures.ok == 1 && run.measures.lostAcknowledgedWrites == lost)
+    #expect(run.measures.requests.ok == 1 && run.measures.lostAcknowledgedWrites == lost)
   }
 
   @Test func anArbitratorLetsOneOfTwoNodesGoOn() throws {

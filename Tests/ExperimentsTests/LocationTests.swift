@@ -164,7 +164,7 @@ import Testing
       ["expect={places: {one: {p50: \"< 1s\"}, two: {p50: \"< 1s\"}}}"], seed: seed)
     for (place, percent) in zip(["one", "two"], percents) {
       let counts: [Double] = [Measure.writeP99, .p99].map {
-        Double(run.measures.percentileSamples[$0.at(place)]?.count ?? 0)
+        Double(run.measures.latency.percentileSamples[$0.at(place)]?.count ?? 0)
       }
       let share: Double = Double(percent) / 100
       let deviation: Double = (counts[1] * share * (1 - share)).squareRoot()

@@ -17,7 +17,8 @@ import Testing
   @Test func aRunOverItsBudgetIsAbandoned() throws {
     let plain = try run(Self.blindWrites)
     var options = RunOptions.forSearching
-    options.workLimit = 2 * simulationWork(events: plain.events, bytes: plain.measures.bytes)
+    options.workLimit =
+      2 * simulationWork(events: plain.events, bytes: plain.measures.network.bytes)
     #expect(try Runner.run(load(Self.blindWrites)[0], seed: 1, options).run.digest == plain.digest)
     // Every write carries all earlier ones.
     let siblings = try load(Self.blindWrites, ["strategy.conflicts=siblings"])[0]

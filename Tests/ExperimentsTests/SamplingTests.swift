@@ -101,7 +101,7 @@ import Testing
   @Test func aPlainRunIsNotLimitedByTheSharesOfItsPlaces() throws {
     let settings = ["workload.rate=2000/s", "duration=500ms", "workload.sessions=false"]
     let run = try Runner.run(load(Self.standby, settings)[0], seed: 1, .forDecisions).run
-    #expect(run.measures.neverBegun == 0 && run.measures.ok > 900)
+    #expect(run.measures.requests.neverBegun == 0 && run.measures.requests.ok > 900)
   }
 
   @Test func zipfReachesEveryRankInProportion() {

@@ -71,12 +71,12 @@ import Testing
 
   @Test func anIsolatedReplicaNeverPromotesItself() throws {
     let run = try run(Self.standbys, ["faults=[{at: 3s, for: 12s, isolate: us-east-1}]"])
-    #expect(primaries(run) == ["us-east-1a"] && run.measures.availability == 1)
+    #expect(primaries(run) == ["us-east-1a"] && run.measures.service.availability == 1)
   }
 
   @Test func aSwitchOverToAnotherRegionLosesNothing() throws {
     let run = try run(Self.standbys, ["faults=[{at: 5s, switch-over: us-west-2}]"])
-    #expect(primaries(run) == ["us-east-1a", "us-west-2"] && run.measures.losses.isEmpty)
+    #expect(primaries(run) == ["us-east-1a", "us-west-2"] && run.measures.data.losses.isEmpty)
   }
 
   /// Without a promotion of another region, the zones behave as one fenced cluster.

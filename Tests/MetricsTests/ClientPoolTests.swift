@@ -16,7 +16,7 @@ import Testing
       duration: 6s
       """)
     #expect(run["availability"] == 1 && run["served-requests"] == 1)
-    #expect(run["response-p99"] == run["p99"] && run.measures.neverBegun == 0)
+    #expect(run["response-p99"] == run["p99"] && run.measures.requests.neverBegun == 0)
   }
 
   /// The clients of two of three regions get no answer for a third of the run.
@@ -100,8 +100,8 @@ import Testing
     var options: RunOptions = RunOptions()
     options.predictsLiveRun = true
     let run = try Runner.run(scenario, seed: 1, options).run
-    #expect(run.measures.ok > 60 && run["served-requests"] < 0.2)
+    #expect(run.measures.requests.ok > 60 && run["served-requests"] < 0.2)
     #expect(abs(run["throughput"] / 10 - run["served-requests"]) < 0.03)
-    #expect(run.measures.overall?.service.count == run.measures.answered)
+    #expect(run.measures.latency.overall?.service.count == run.measures.requests.answered)
   }
 }

@@ -59,7 +59,7 @@ import Testing
       faults: [{at: 6s, for: 5s, outage: us-east-1}]
       """, seed: 2)
     #expect(run.measures.lostAcknowledgedWrites >= least)
-    #expect((1..<2.1).contains(run.measures.recovery.rpoSeconds))
+    #expect((1..<2.1).contains(run.measures.data.rpoSeconds))
     #expect(verdict(run, "no-lost-writes") == "violated")
   }
 
@@ -72,7 +72,7 @@ import Testing
       duration: 12s
       faults: [{at: 6s, outage: us-east-1}]
       """)
-    #expect(abs(run.measures.recovery.rpoSeconds - 2) < 0.1)
+    #expect(abs(run.measures.data.rpoSeconds - 2) < 0.1)
   }
 
   /// The recovery point ends when the old primary did, whether its region is back when another takes over or not. Nothing
@@ -86,7 +86,7 @@ import Testing
         duration: 14s
         faults: [{at: 6s, for: \(outage), outage: us-east-1}]
         """, seed: seed
-      ).measures.recovery.rpoSeconds
+      ).measures.data.rpoSeconds
     }
     #expect(points.contains { $0 > 0 })
     #expect(points.allSatisfy { $0 == 0 || abs($0 - 2) < 0.1 }, "\(points)")
@@ -173,7 +173,7 @@ import Testing
         && !run.history.finals[$0]
     }
     // Millions a month of 730 hours, at the offered load.
-    let rate = try #require(bill.offeredRate) * Double(asked) / Double(run.measures.ok)
+    let rate = try #require(bill.offeredRate) * Double(asked) / Double(run.measures.requests.ok)
     let monthly = rate * 16 * 2_628_000 / 1e6
     #expect(abs(reads / monthly - 1) < 0.05, "\(bill.items.map { ($0.name, $0.quantity) })")
   }
@@ -265,7 +265,8 @@ import Testing
       faults: [{at: 5s, for: 6s, outage: ap-southeast-1}]
       """)
     #expect(run.unfinished.isEmpty, "\(run.unfinished)")
-    #expect(run.measures.finalAvailability > 0.95, "\(run.measures.finalAvailability)")
+    #expect(
+      run.measures.service.finalAvailability > 0.95, "\(run.measures.service.finalAvailability)")
   }
 
   /// A witness has no state, so it keeps the entries: it may be the last to have them.
@@ -294,7 +295,7 @@ import Testing
       duration: 50s
       faults: [{at: 5s, for: 10s, outage: ap-southeast-1}, {at: 16s, promote: ap-southeast-1}]
       """)
-    #expect(run.measures.availability > 0.8, "\(run.measures.availability)")
+    #expect(run.measures.service.availability > 0.8, "\(run.measures.service.availability)")
   }
 
   /// A region joins under load, and then counts.
@@ -306,7 +307,7 @@ import Testing
       duration: 40s
       faults: [{at: 3s, add-member: ap-southeast-1}, {at: 20s, for: 15s, outage: eu-west-1}]
       """)
-    #expect(run.measures.availability > 0.75, "\(run.measures.availability)")
+    #expect(run.measures.service.availability > 0.75, "\(run.measures.service.availability)")
   }
 
   /// An order that a strategy does not take is none.
@@ -357,7 +358,7 @@ import Testing
       duration: 20s
       faults: [{at: 12s, switch-over: eu-west-1}]
       """)
-    #expect(run.measures.availability > 0.9, "\(run.measures.availability)")
+    #expect(run.measures.service.availability > 0.9, "\(run.measures.service.availability)")
     #expect(run.measures.lostAcknowledgedWrites == 0)
   }
 
@@ -380,7 +381,7 @@ import Testing
       duration: 25s
       faults: [\(faults)]
       """)
-    #expect((2.5..<3.2).contains(run.measures.recovery.rpoSeconds))
+    #expect((2.5..<3.2).contains(run.measures.data.rpoSeconds))
   }
 
   /// With two of three acceptors up, a ballot that was lost is tried again at once.
@@ -393,7 +394,7 @@ import Testing
       faults: [{at: 1s, outage: ap-southeast-1}]
       """)
     // A third of the clients are beside the region that is down.
-    #expect(run.measures.availability > 0.6, "\(run.measures.availability)")
+    #expect(run.measures.service.availability > 0.6, "\(run.measures.service.availability)")
   }
 
   /// A write takes the way to the leader, the leader's to the next region, and the way back: no heartbeat more.
@@ -432,14 +433,14 @@ import Testing
       return try Runner.run(scenario, seed: 1, options).run.measures
     }
     #expect(measures[0].lostAcknowledgedWrites == measures[1].lostAcknowledgedWrites)
-    #expect(measures[0].recovery.rpoSeconds == measures[1].recovery.rpoSeconds)
+    #expect(measures[0].data.rpoSeconds == measures[1].data.rpoSeconds)
     if strategy.contains("crdt") {
       // Thirty writes a second in three regions, of which one is lost with what it had not sent in three seconds.
       #expect((20...40).contains(measures[0].lostAcknowledgedWrites))
-      #expect((2.5..<3.2).contains(measures[0].recovery.rpoSeconds))
+      #expect((2.5..<3.2).contains(measures[0].data.rpoSeconds))
     } else {
       // Nobody takes over, and the others follow a primary that has nothing: all fifteen seconds are lost, and no more.
-      #expect((14..<15.1).contains(measures[0].recovery.rpoSeconds))
+      #expect((14..<15.1).contains(measures[0].data.rpoSeconds))
     }
   }
 
@@ -465,7 +466,7 @@ import Testing
       duration: 20s
       faults: [{at: 12s, for: 40s, crash: us-east-1}]
       """)
-    #expect(run.measures.recovery.rpoSeconds < 0.5, "\(run.measures.recovery.rpoSeconds)")
+    #expect(run.measures.data.rpoSeconds < 0.5, "\(run.measures.data.rpoSeconds)")
   }
 
   /// Who is told that nothing is left was served: the region that is gone was survived.
@@ -477,7 +478,7 @@ import Testing
       duration: 20s
       faults: [{at: 8s, for: 10s, crash: us-east-1}]
       """)
-    let back = run.measures.outages.flatMap(\.writesBack)
+    let back = run.measures.recovery.outages.flatMap(\.writesBack)
     #expect(!back.isEmpty && back.allSatisfy { $0.after != nil })
   }
 }

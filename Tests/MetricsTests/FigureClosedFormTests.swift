@@ -40,7 +40,9 @@ import Testing
         duration: 600s
         faults: [{at: 200s, for: 60s, crash: a}]
         """, seed: UInt64(seed))
-      #expect(abs(measures.availability - 0.9) < 0.005, "seed \(seed): \(measures.availability)")
+      #expect(
+        abs(measures.service.availability - 0.9) < 0.005,
+        "seed \(seed): \(measures.service.availability)")
     }
   }
 
@@ -57,7 +59,7 @@ import Testing
       """)
     let places = measures.places.map(\.availability)
     #expect(abs(places[2] - 0.7) < 0.02, "\(places)")
-    #expect(abs(measures.availability - 0.9) < 0.01, "\(measures.availability)")
+    #expect(abs(measures.service.availability - 0.9) < 0.01, "\(measures.service.availability)")
   }
 
   // MARK: Recovery
@@ -97,7 +99,7 @@ import Testing
       """)
     #expect(measures.recovery.times?.clients == 0)
     #expect(measures.amount(of: .rto) == 0)
-    #expect(measures.availability == 1)
+    #expect(measures.service.availability == 1)
   }
 
   // MARK: Recovery point
@@ -123,7 +125,7 @@ import Testing
           - {at: \(log.closed + 20)s, outage: a}
           - {at: \(log.closed + 30)s, promote: b}
         """, seed: seed)
-      let lacking = measures.recovery.rpoSeconds
+      let lacking = measures.data.rpoSeconds
       #expect(abs(lacking / Double(log.closed) - 1) < 0.05, "\(lacking)")
       #expect(measures.lostAcknowledgedWrites > 300)
     }
@@ -147,7 +149,7 @@ import Testing
         duration: 3500ms
         faults: [{at: 2500ms, outage: a}, {at: 3s, promote: b}]
         """, seed: seed)
-      sum += measures.recovery.rpoSeconds
+      sum += measures.data.rpoSeconds
     }
     let (mean, lag) = (sum / Double(seeds), Double(milliseconds) / 1_000)
     #expect(abs(mean - lag) < 0.05 * lag + 0.001, "\(mean) for a lag of \(lag) s")
@@ -172,7 +174,7 @@ import Testing
         duration: 3s
         faults: [{at: 2200ms, outage: a}]
         """, seed: seed)
-      sum += measures.recovery.rpoSeconds
+      sum += measures.data.rpoSeconds
     }
     let (mean, lag) = (sum / Double(seeds), Double(milliseconds) / 1_000)
     // The answer is 1.5 ms under way, and somebody writes every 2 ms.

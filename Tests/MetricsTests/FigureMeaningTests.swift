@@ -30,7 +30,7 @@ import Testing
       faults: [{at: 20s, for: 60s, partition: [[a], [b]]}, {at: 80s, outage: a}]
       """)
     #expect(
-      abs(run.measures.recovery.rpoSeconds / 60 - 1) < 0.05, "\(run.measures.recovery.rpoSeconds)")
+      abs(run.measures.data.rpoSeconds / 60 - 1) < 0.05, "\(run.measures.data.rpoSeconds)")
     // Four clients write about 8 times a second each, for a minute.
     #expect((1_800...2_050).contains(run.measures.lostAcknowledgedWrites))
   }
@@ -60,7 +60,7 @@ import Testing
         duration: 40s
         faults: [{at: 20s, outage: a}]
         """, seed: UInt64(seed))
-      #expect(run.measures.recovery.rpoSeconds <= 0.25, "\(run.measures.recovery.rpoSeconds)")
+      #expect(run.measures.data.rpoSeconds <= 0.25, "\(run.measures.data.rpoSeconds)")
     }
   }
 
@@ -90,7 +90,7 @@ import Testing
       faults: [{at: 10s, outage: a}, {at: 12s, promote: b}]
       """)
     #expect(
-      abs(run.measures.recovery.rpoSeconds - 0.2) < 0.03, "\(run.measures.recovery.rpoSeconds)")
+      abs(run.measures.data.rpoSeconds - 0.2) < 0.03, "\(run.measures.data.rpoSeconds)")
   }
 
   /// What had left the region arrives, also where packets overtake each other: the recovery point is the lag.
@@ -109,8 +109,8 @@ import Testing
         """, seed: UInt64(seed))
       let expected = Double(lag) / 1_000
       #expect(
-        abs(run.measures.recovery.rpoSeconds - expected) <= max(0.01, expected * 0.05),
-        "\(run.measures.recovery.rpoSeconds)")
+        abs(run.measures.data.rpoSeconds - expected) <= max(0.01, expected * 0.05),
+        "\(run.measures.data.rpoSeconds)")
     }
   }
 
@@ -167,7 +167,7 @@ import Testing
       mixed.history.functions[$0] == .read && !mixed.history.finals[$0]
         && mixed.history.calls[$0] < (mixed.start + .seconds(30)).nanoseconds
     }
-    #expect(mixed.measures.staleness.judged <= reads)
+    #expect(mixed.measures.data.staleness.judged <= reads)
     #expect(try stale(5, "{write: 1}").measures.amount(of: .staleReads) == nil)
   }
 
@@ -182,7 +182,7 @@ import Testing
       requirements: {p99: 300ms, availability: 99%}
       """
     let run = try runScenario(text)
-    #expect(run.measures.unasked > 0.5)
+    #expect(run.measures.requests.unservedShare > 0.5)
     #expect((run.measures.amount(of: .servedRequests) ?? 0) < 500_000_000)
     #expect(RunReport([(run, nil)], replay: "x").text().contains("Overloaded: "))
     let scenario = try Scenario.load(Array(text.utf8), file: "f.yaml", catalog: .standard)[0]

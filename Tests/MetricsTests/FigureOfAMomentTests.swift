@@ -117,7 +117,7 @@ import Testing
       workload: {kind: register, keys: 5, clients-per-region: 2, rate: 10/s, \(patience)}
       duration: 60s
       """)
-    #expect(measures.servedRequests == 1 && measures.unasked == 0)
+    #expect(measures.requests.servedShare == 1 && measures.requests.unservedShare == 0)
   }
 
   // MARK: Found by reckoning
@@ -148,7 +148,7 @@ import Testing
       faults: [\(faults)]
       """)
     #expect(
-      abs(measures.recovery.rpoSeconds / seconds - 1) < 0.15, "\(measures.recovery.rpoSeconds)")
+      abs(measures.data.rpoSeconds / seconds - 1) < 0.15, "\(measures.data.rpoSeconds)")
   }
 
   /// Down from 20 s on, whichever fault says so; and of two regions that are both lost nothing is left.
@@ -169,7 +169,7 @@ import Testing
       faults: [\(faults)]
       """)
     #expect(
-      abs(measures.recovery.rpoSeconds / seconds - 1) < 0.15, "\(measures.recovery.rpoSeconds)")
+      abs(measures.data.rpoSeconds / seconds - 1) < 0.15, "\(measures.data.rpoSeconds)")
   }
 
   /// That somebody waits for an answer when the load ends says nothing of him.
@@ -234,7 +234,7 @@ import Testing
       duration: 200s
       faults: [{at: 50s, for: 100s, partition: [[a], [b]]}]
       """)
-    #expect(abs(measures.availability - 0.75) < 0.03, "\(measures.availability)")
+    #expect(abs(measures.service.availability - 0.75) < 0.03, "\(measures.service.availability)")
     let rto = measures.amount(of: .rto).map { Double($0) / 1e9 }
     #expect(abs((rto ?? 0) - 100) < 8, "\(String(describing: rto))")
   }
@@ -268,6 +268,6 @@ import Testing
       duration: 100s
       faults: [{at: 50s, pause: a}]
       """)
-    #expect(abs(measures.servedRequests - 0.5) < 0.06, "\(measures.servedRequests)")
+    #expect(abs(measures.requests.servedShare - 0.5) < 0.06, "\(measures.requests.servedShare)")
   }
 }

@@ -68,7 +68,7 @@ import Testing
         return entry.function == .insert && entry.completion == .ok
           && !stored.contains([Int64(entry.key), Int64(run.history.name(ofValue: entry.value))!])
       }
-      #expect(run.measures.losses.map(\.row) == missing, "seed \(seed):\n\(text)")
+      #expect(run.measures.data.losses.map(\.row) == missing, "seed \(seed):\n\(text)")
       #expect(run.lost == Double(missing.count))
       total += missing.count
     }
@@ -112,7 +112,7 @@ import Testing
       duration: 100s
       """)
     let miss = exp(-50 / Double(setting.keys) * setting.lag)
-    let expected = Double(run.measures.ok) * (1 - miss) / (2 - miss)
+    let expected = Double(run.measures.requests.ok) * (1 - miss) / (2 - miss)
     #expect(abs(run["discarded-writes"] - expected) < 0.03 * expected + 3 * expected.squareRoot())
     #expect(run.lost == 0)
   }
@@ -169,7 +169,7 @@ import Testing
       faults: [{at: 5s, for: 13s, isolate: c}, {at: 18s, for: 2s, bit-rot: c}]
       """)
     #expect(abs(run.lost - 100) < 35 && abs(run["rpo"] - 10) < 1)
-    #expect(run.measures.losses.allSatisfy { run.history.regions[$0.row] == 2 })
+    #expect(run.measures.data.losses.allSatisfy { run.history.regions[$0.row] == 2 })
   }
 
   @Test(.slow) func eachIncidentHasItsOwnRecoveryPoint() throws {
@@ -212,7 +212,7 @@ import Testing
       duration: 4s
       faults: [{at: 1s, for: 2s, outage: a}]
       """)
-    #expect(run.lost == 1 && run.measures.losses.allSatisfy(\.isOverwritten))
+    #expect(run.lost == 1 && run.measures.data.losses.allSatisfy(\.isOverwritten))
   }
 
   @Test func withoutEvidenceLostWritesAreUnknown() throws {

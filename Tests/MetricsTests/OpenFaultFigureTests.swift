@@ -32,8 +32,8 @@ import Testing
   func whoWaitsAtTheEndIsNotServed(timeout: String) throws {
     let measures = try run(
       Self.apart, load: "clients-per-region: 4, think: 200ms, timeout: \(timeout)")
-    #expect(abs(measures.availability - 2.0 / 3) < 0.01, "\(measures.availability)")
-    #expect(measures.finalAvailability == 0)
+    #expect(abs(measures.service.availability - 2.0 / 3) < 0.01, "\(measures.service.availability)")
+    #expect(measures.service.finalAvailability == 0)
     #expect(measures.amount(of: .rto) != 0)
   }
 
@@ -45,7 +45,9 @@ import Testing
       strategy: "{preset: postgres-streaming}",
       load: "clients-per-region: 3, think: 100ms, timeout: 2s, mix: {write: 1}", duration: "10s",
       seed: seed)
-    #expect(abs(measures.availability - (1 - 0.2 * 2 / 3)) < 0.02, "\(measures.availability)")
+    #expect(
+      abs(measures.service.availability - (1 - 0.2 * 2 / 3)) < 0.02,
+      "\(measures.service.availability)")
   }
 
   /// What is under way when the load ends is no failure.
@@ -55,7 +57,9 @@ import Testing
         "[{at: 4s, partition: [[a], [b], [c]]}]", strategy: "{kind: crdt}",
         load: "clients-per-region: 20, think: 5ms, timeout: 1s", duration: "6s",
         seed: UInt64(seed))
-      #expect(measures.availability == 1 && measures.finalAvailability == 1, "seed \(seed)")
+      #expect(
+        measures.service.availability == 1 && measures.service.finalAvailability == 1,
+        "seed \(seed)")
     }
   }
 
@@ -63,7 +67,7 @@ import Testing
     let measures = try run(
       "[{at: 2s, partition: [[a], [b], [c]]}]",
       load: "clients-per-region: 20, rate: 20/s, timeout: 60s", duration: "20s")
-    #expect(measures.operationsPerSecond < 20 * 3 / 10, "\(measures.operationsPerSecond)")
+    #expect(measures.requests.perSecond < 20 * 3 / 10, "\(measures.requests.perSecond)")
   }
 
   /// c cannot write from the first fault's beginning to the end of both.
@@ -82,7 +86,7 @@ import Testing
       "[{at: 10s, \(length)outage: a}, {at: 12s, promote: b}]",
       strategy: "{kind: async-primary, failover: manual, fencing: false, lag: 2s}",
       load: "clients-per-region: 10, rate: 200/s, timeout: 1s", duration: "20s", regions: "[a, b]")
-    #expect(abs(measures.recovery.rpoSeconds - 2) < 0.1, "\(measures.recovery.rpoSeconds)")
+    #expect(abs(measures.data.rpoSeconds - 2) < 0.1, "\(measures.data.rpoSeconds)")
     #expect(measures.lostAcknowledgedWrites > 100)
   }
 
@@ -94,7 +98,7 @@ import Testing
         "[{at: 20s, for: 15s, isolate: c}]", load: "clients-per-region: 4, \(load), timeout: 1s",
         seed: UInt64(seed))
       let sum = measures.phases.reduce(0) { $0 + $1.availability * ($1.until - $1.from).seconds }
-      #expect(abs(sum / 60 - measures.availability) < 1e-9, "seed \(seed)")
+      #expect(abs(sum / 60 - measures.service.availability) < 1e-9, "seed \(seed)")
     }
   }
 }

@@ -122,6 +122,6 @@ import Testing
     let split = try run(
       text("kind: raft, election-jitter: 1ms, pre-vote: false").replacing(
         "a, b, c", with: "a, b, c, d"))
-    #expect(split.measures.unasked > 0.5 && !split.measures.isStrained)
+    #expect(split.measures.requests.unservedShare > 0.5 && !split.measures.requests.isStrained)
   }
 }

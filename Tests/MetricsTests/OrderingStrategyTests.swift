@@ -21,7 +21,7 @@ import ViewstampedExample
     for name in ["total", "no overdraft", "converged", "no-lost-writes"] {
       #expect(run.checks.first { $0.name == name }?.verdict.validity == .holds, "\(name)")
     }
-    #expect(run.measures.acknowledgedWrites > 10)
+    #expect(run.measures.requests.acknowledgedWrites > 10)
   }
 
   /// Each region executes the log at another time, and by another clock.

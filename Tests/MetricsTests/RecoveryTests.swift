@@ -137,7 +137,9 @@ import Testing
     options.probesRecovery = false
     let plain = try Runner.run(scenario, seed: 1, options).run
     #expect(probed["rto"] > 1 && plain.measures["rto"] == nil)
-    #expect(probed.digest == plain.digest && probed.measures.bytes == plain.measures.bytes)
+    #expect(
+      probed.digest == plain.digest && probed.measures.network.bytes == plain.measures.network.bytes
+    )
     for name in ["throughput", "p99", "cost"] { #expect(probed[name] == plain[name]) }
   }
 

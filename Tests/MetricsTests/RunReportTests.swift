@@ -66,7 +66,7 @@ import Testing
       workload: {kind: rw-register, max-steps: 1, mix: {read: 80, write: 20}}
       duration: 5s
       """)
-    #expect(run["read-p99"] < 0.01 && run.measures.writes?.service.p50 ?? 0 > 100)
+    #expect(run["read-p99"] < 0.01 && run.measures.latency.writes?.service.p50 ?? 0 > 100)
   }
 
   @Test func sqlInvariantsSeeNeitherTheClockNorSystemRandomness() throws {

@@ -62,7 +62,8 @@ import Testing
       faults: [{at: 5s, for: \(milliseconds)ms, pause: a}]
       expect: {p99: "< 100ms"}
       """
-    let due: DuePercentile = try #require(run(text, seed: seed).measures.duePercentiles[.p99])
+    let due: DuePercentile = try #require(
+      run(text, seed: seed).measures.latency.duePercentiles[.p99])
     #expect(abs(Double(due.amount) / 1e6 - Double(milliseconds - 200)) < 60, "\(due)\n\(text)")
   }
 
@@ -209,7 +210,7 @@ import Testing
     let isShort: Bool = seconds < 12
     #expect(run.verdict(of: "rto-p50") == (isShort ? .unknown : .holds))
     #expect(run.findings.context.service.loss?.ending == (isShort ? .unknown : .ended))
-    #expect(run.measures.outages.map { $0.unknownReason != nil } == [isShort])
+    #expect(run.measures.recovery.outages.map { $0.unknownReason != nil } == [isShort])
     // The clients of a cannot leave it, however long the run is.
     #expect(run.verdict(of: "rto") == .violated)
   }

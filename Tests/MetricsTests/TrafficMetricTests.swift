@@ -78,7 +78,7 @@ import Testing
       duration: 40s
       faults: [{at: \(at)s, for: 1s, isolate: eu-west-1}]
       """)
-    #expect(run.measures.unasked > 0.5)
+    #expect(run.measures.requests.unservedShare > 0.5)
   }
 
   /// What a fault swallowed was asked, and by a client that was free soon enough.
@@ -92,8 +92,8 @@ import Testing
       duration: 60s
       faults: [{at: 5s, for: 10s, isolate: us-east-1}]
       """, seed: 1)
-    #expect(run.measures.info > 10)
-    #expect(run.measures.unasked < 0.001)
+    #expect(run.measures.requests.info > 10)
+    #expect(run.measures.requests.unservedShare < 0.001)
   }
 
   // MARK: Traffic

@@ -34,7 +34,7 @@ import Testing
   @Test(arguments: workloads.filter(canRun)) func rpoEndsAtTheFailure(workload: String) throws {
     for seed in 1...UInt64(SampleSize.of(quick: 1, full: 10)) {
       let run = try blackout(at: [3], seconds: 10, workload: workload, seed: seed)
-      let acknowledged: [Int64] = run.measures.losses.map { run.history.returns[$0.row] }
+      let acknowledged: [Int64] = run.measures.data.losses.map { run.history.returns[$0.row] }
       guard let oldest = acknowledged.min() else {
         #expect(seed > 1, "the first seed loses writes")
         continue

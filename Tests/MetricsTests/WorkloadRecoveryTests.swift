@@ -107,11 +107,11 @@ import Testing
     let (name, scenario, rto) = Self.cases[number]
     let run = try run(scenario)
     #expect(rto ~= run["rto"], "\(name)")
-    #expect(run.measures.outages.map(\.isSurvived) == [rto != Self.never], "\(name)")
+    #expect(run.measures.recovery.outages.map(\.isSurvived) == [rto != Self.never], "\(name)")
   }
 
   @Test func aSmallPoolHidesNoOverload() throws {
     let run = try run(Self.hotRow(clients: 4))
-    #expect(run["rto"] == .infinity && run.measures.outages.map(\.isSurvived) == [false])
+    #expect(run["rto"] == .infinity && run.measures.recovery.outages.map(\.isSurvived) == [false])
   }
 }

@@ -147,7 +147,8 @@ private struct WrittenOperation {
 
     let (_, larger) = try simulate(shop.text(clientsTimes: 100), seed: seed)
     #expect(larger.verdict == run.verdict, "\(shop)")
-    #expect(larger.measures.losses.map(\.row) == run.measures.losses.map(\.row), "\(shop)")
+    #expect(
+      larger.measures.data.losses.map(\.row) == run.measures.data.losses.map(\.row), "\(shop)")
     for name in ["p50", "p99", "response-p99", "throughput", "served-requests", "rpo"] {
       #expect(larger.measures[name] == run.measures[name], "\(name) of \(shop)")
     }
@@ -162,6 +163,6 @@ private struct WrittenOperation {
       Issue.record("the latency of writes is unknown")
       return
     }
-    #expect(run.measures.fail > 10 && abs(writes.p99 / 1e3 - run["write-p99"]) < 1e-6)
+    #expect(run.measures.requests.fail > 10 && abs(writes.p99 / 1e3 - run["write-p99"]) < 1e-6)
   }
 }

@@ -67,7 +67,7 @@ import Testing
         duration: 6s
         faults: [{at: 1s, for: 3s, isolate: b}]
         """
-      ).measures.tallies.first { $0.name == "retransmissions" }?.count
+      ).measures.database.tallies.first { $0.name == "retransmissions" }?.count
     }
     let unlimited = try #require(try retransmissions(""))
     #expect(try retransmissions(", bandwidth: 1Gbps") == unlimited)

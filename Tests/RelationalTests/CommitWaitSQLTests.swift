@@ -53,7 +53,7 @@ import Testing
             + "INSERT INTO tickets VALUES (:s)"
         ], invariant: "SELECT 1 FROM t WHERE n = 0 AND (SELECT count(*) FROM tickets) = 5"))
     #expect(run.verdict == .holds && run.validity(of: "strict-serializable") == "holds")
-    #expect(run.measures.ok == 5)
+    #expect(run.measures.requests.ok == 5)
   }
 
   @Test(.slow, arguments: ["sqlite", "postgresql"])
@@ -64,7 +64,7 @@ import Testing
         [
           "SELECT count(*) AS k FROM t WHERE n = :a; ABORT IF :k >= 2; INSERT INTO t VALUES (:s, :a)"
         ], invariant: "SELECT 1 WHERE (SELECT count(*) FROM t) = 13"))
-    #expect(run.validity(of: "right rows") == "holds" && run.measures.ok == 12)
+    #expect(run.validity(of: "right rows") == "holds" && run.measures.requests.ok == 12)
   }
 
   /// The audit rolls back if it sees half of a transfer.
@@ -117,7 +117,7 @@ import Testing
         ["INSERT INTO t (n) VALUES (:s)"], more: "duration: 3s"))
     let inserts = try #require(run.sql?.transactions.first)
     #expect(inserts.committed > 80 && inserts.failures.isEmpty && inserts.unknown == 0)
-    #expect(run.measures.tallies.first { $0.name == "conflicts" }?.count == 0)
+    #expect(run.measures.database.tallies.first { $0.name == "conflicts" }?.count == 0)
   }
 
   /// A call takes a round trip to the leader in `a`, and then the longer of replication and commit wait. One on several shards

@@ -41,7 +41,7 @@ import Testing
       faults: [{at: 1s, for: 2s, isolate: b}]
       """, seed: UInt64(seed), keepingDatabasesIn: folder)
     let sum = try Connection(path: "\(folder)/a.sqlite").rows("SELECT sum(x) FROM t")[0][0]
-    let missing = Double(run.measures.ok) - (Double(sum) ?? .nan)
+    let missing = Double(run.measures.requests.ok) - (Double(sum) ?? .nan)
     #expect(missing > 0 && run["lost-updates"] == missing)
     #expect(run.lost + run["discarded-writes"] == missing)
   }

@@ -139,7 +139,7 @@ import Testing
         ["hold": "UPDATE t SET n = n + 1 WHERE id = 1; SELECT pg_sleep(0.4);"],
         workload: "think: 10ms, timeout: 6s,", ""))
     // The calls in flight at the end of the 9 s still commit.
-    #expect((10...9 / 0.4 + 6).contains(Double(run.measures.ok)))
+    #expect((10...9 / 0.4 + 6).contains(Double(run.measures.requests.ok)))
   }
 
   @Test(arguments: ["operation", "delta", "state"])
@@ -154,7 +154,7 @@ import Testing
         ], workload: "think: 300ms,",
         "invariants: [{name: sum, over: responses, sql: 'SELECT n FROM t WHERE n <> (SELECT count(*) FROM add)'}]"
       ))
-    #expect(run.validity(of: "sum") == "holds" && run.measures.ok > 50)
+    #expect(run.validity(of: "sum") == "holds" && run.measures.requests.ok > 50)
   }
 
   @Test(arguments: [false, true])

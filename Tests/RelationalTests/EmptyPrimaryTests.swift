@@ -37,7 +37,7 @@ import Testing
   func noAcknowledgedWriteIsLost(options: String, faults: String) throws {
     let run = try run(options, faults: faults)
     #expect(run.lost == 0 && run.validity(of: "converged") == "holds")
-    #expect(run.unfinished.isEmpty && run.isBugFree && run.measures.finalAvailability > 0.8)
+    #expect(run.unfinished.isEmpty && run.isBugFree && run.measures.service.finalAvailability > 0.8)
   }
 
   @Test func asynchronousReplicationLosesOnlyItsLag() throws {

@@ -87,7 +87,7 @@ private let dialects = ["sqlite", "postgresql"]
     script.faults = ""
     let result = try script.run(query: "SELECT credit FROM users")
     #expect(
-      result.rows == ["4"] && result.run.measures.ok == commits
+      result.rows == ["4"] && result.run.measures.requests.ok == commits
         && result.run["lost-updates"] == Double(commits - 1))
   }
 

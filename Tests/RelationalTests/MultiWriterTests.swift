@@ -155,7 +155,8 @@ import Testing
       lines.first
         == "T1 = UPDATE t SET x = x + 1, in a at 3.000 s: t(1).x 0 -> 1")
     #expect(lines.count { $0.contains("update_origin_differs, rule latest") } == 2)
-    #expect(run.measures.discardedWrites == 1 && run.sql?.discarded.map(\.operation) == [0, 0])
+    #expect(
+      run.measures.data.discardedWrites == 1 && run.sql?.discarded.map(\.operation) == [0, 0])
     #expect(SQLReport(run).csv?.split(separator: "\n").count == 3)
   }
 
@@ -194,9 +195,11 @@ import Testing
     let sums = try databases.map { Int(try $0.rows("SELECT sum(x) FROM t")[0][0]) ?? 0 }
     #expect(
       Set(sums).count == 1
-        && (run.measures.ok...run.measures.ok + run.measures.info).contains(sums[0]))
+        && (run.measures.requests.ok...run.measures.requests.ok + run.measures.requests.info)
+          .contains(sums[0])
+    )
     #expect(
-      run.measures.lostUpdates == 0 && run.measures.discardedWrites == 0
-        && run.measures.losses.isEmpty)
+      run.measures.data.lostUpdates == 0 && run.measures.data.discardedWrites == 0
+        && run.measures.data.losses.isEmpty)
   }
 }

@@ -145,7 +145,7 @@ import Testing
     let more =
       "network: {latency: 10ms, bandwidth: 800kbps}\nfaults: [{at: 5s, subscribe: {from: a, to: b}}]"
     let run = try simulate(scenario("{preset: postgres-logical, members: [a]}", [fill], more))
-    let end = try #require(run.measures.linkLog?.events.first { $0.kind == .copied }?.at)
+    let end = try #require(run.measures.database.linkLog?.events.first { $0.kind == .copied }?.at)
     // 500 rows of 960 bytes need 4.8 s.
     #expect((4.8...6.5).contains((end - run.start).seconds - 5))
     #expect(run.validity(of: "converged") == "holds")
@@ -161,14 +161,14 @@ import Testing
     let loss = "{at: 4s, for: 2s, bit-rot: b}"
     let alone = try simulate(scenario("{preset: \(preset)}", steps, "faults: [\(loss)]"))
     #expect(
-      alone.measures.regionsWithoutData == [Region.ID(1)]
+      alone.measures.database.regionsWithoutData == [Region.ID(1)]
         && alone.validity(of: "converged") == "violated")
     let repair =
       "{at: 12s, subscribe: {from: a, to: b}}, {at: 18s, subscribe: {from: b, to: a}, copy-data: false}"
     let (run, rows) = try rows(
       scenario("{preset: \(preset)}", steps, "faults: [\(loss), \(repair)]"), in: ["a", "b"])
     #expect(Set(rows) == ["-1|old 1|b 2|a 3|b"])
-    #expect(run.lost == 0 && run.measures.regionsWithoutData.isEmpty)
+    #expect(run.lost == 0 && run.measures.database.regionsWithoutData.isEmpty)
   }
 
   @Test(arguments: [("latest", "second"), ("earliest", "first")]) func theRuleChoosesByCommitTime(

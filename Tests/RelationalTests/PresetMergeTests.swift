@@ -33,7 +33,7 @@ import Testing
       invariants: [\(rules.joined(separator: ", "))]
       """)
     if rows.allSatisfy({ run.validity(of: $0) == "unknown" }) {
-      #expect(run.measures.discardedWrites == nil)
+      #expect(run.measures.data.discardedWrites == nil)
       return "unknown"
     }
     return rows.filter { run.validity(of: $0) == "holds" }.joined()
@@ -72,7 +72,7 @@ import Testing
       invariants: [{name: serial, when: at-end, sql: SELECT id FROM o WHERE total <> 3 OR stamp <> 3}]
       """)
     #expect(run.validity(of: "serial") == "holds")
-    #expect(run.measures.losses.isEmpty && run.measures.discardedWrites == 2)
+    #expect(run.measures.data.losses.isEmpty && run.measures.data.discardedWrites == 2)
   }
 
   private static let damagedDisk = """

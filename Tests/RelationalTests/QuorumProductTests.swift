@@ -119,7 +119,7 @@ import Testing
       """, dialect: random.pick(["sqlite", "postgresql"]))
     let run: Run = try Runner.run(scenario, seed: seed).run
     #expect(run.validity(of: "counted") == "holds" && run["lost-updates"] == 0, "\(scenario.yaml)")
-    #expect(run.measures.ok > 0 && run.complaints.isEmpty)
+    #expect(run.measures.requests.ok > 0 && run.complaints.isEmpty)
   }
 
   @Test func aBulkUpdateOverwritesNoOtherWrite() async throws {

@@ -66,7 +66,7 @@ import Testing
       }
     }
     let (run, databases) = try test.run()
-    #expect(run.measures.ok == committed && (10..<60).contains(committed))
+    #expect(run.measures.requests.ok == committed && (10..<60).contains(committed))
     for query in Self.contents { #expect(try databases[0].rows(query) == plain.rows(query)) }
   }
 
@@ -100,7 +100,9 @@ import Testing
   func aSingleOrderKeepsEveryConstraint(strategy: String, seed: Int) throws {
     let (run, databases) = try Self.busy(strategy).run(seed: UInt64(seed))
     #expect(run.verdict == .holds, "\(run.checks.filter { $0.outcome != .holds }.map(\.verdict))")
-    #expect(run.measures.lostUpdates == 0 && run.measures.losses.isEmpty && run.measures.ok > 20)
+    #expect(
+      run.measures.data.lostUpdates == 0 && run.measures.data.losses.isEmpty
+        && run.measures.requests.ok > 20)
     for database in databases {
       #expect(try database.rows("PRAGMA foreign_key_check").isEmpty)
       for query in Self.contents { #expect(try database.rows(query) == databases[0].rows(query)) }
@@ -121,7 +123,7 @@ import Testing
       history.completions[row] == .ok
         && history.steps(of: row).contains { !stored.contains(history.name(of: $0.key)) }
     }
-    #expect(run.measures.losses.map(\.row) == missing)
+    #expect(run.measures.data.losses.map(\.row) == missing)
     #expect(missing.isEmpty == strategy.contains("raft"))
   }
 

@@ -41,13 +41,15 @@ import Testing
       faults: "[{at: 4s, for: 8s, isolate: a}, {at: 15s, for: 2s, crash: c}]",
       workload: "{kind: set, mix: {insert: 80, read: 20}, clients-per-region: 4, think: 50ms}")
     let measures = run.measures
-    #expect(measures.fail > 0 && measures.info > 0 && measures.lostAcknowledgedWrites > 0)
-    #expect(Double(series.answers.reduce(0, +)) / 20 == measures.operationsPerSecond)
-    #expect(series.errors.reduce(0, +) == measures.fail)
-    #expect(series.timeouts.reduce(0, +) == measures.info)
+    #expect(
+      measures.requests.fail > 0 && measures.requests.info > 0
+        && measures.lostAcknowledgedWrites > 0)
+    #expect(Double(series.answers.reduce(0, +)) / 20 == measures.requests.perSecond)
+    #expect(series.errors.reduce(0, +) == measures.requests.fail)
+    #expect(series.timeouts.reduce(0, +) == measures.requests.info)
     #expect(series.lostWrites?.reduce(0, +) == measures.lostAcknowledgedWrites)
     let mean = series.availability.reduce(0, +) / Double(series.grid.count)
-    #expect(abs(mean - measures.availability) < 1e-9)
+    #expect(abs(mean - measures.service.availability) < 1e-9)
     #expect(series.clients.joined().allSatisfy { $0 == 4 })
   }
 

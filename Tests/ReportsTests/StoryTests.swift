@@ -36,8 +36,8 @@ import Testing
     #expect(runs.allSatisfy { $0.verdict == .holds })
     let lines = lines(Self.quickstart)
     let lost = runs[0].measures.lostAcknowledgedWrites
-    let discarded = try #require(runs[1].measures.discardedWrites)
-    let writes = runs.map { "\($0.measures.acknowledgedWrites) acknowledged writes" }
+    let discarded = try #require(runs[1].measures.data.discardedWrites)
+    let writes = runs.map { "\($0.measures.requests.acknowledgedWrites) acknowledged writes" }
     #expect(lines[0].hasPrefix("quickstart: "))
     #expect(lines.contains("failover without fencing lost \(lost) of \(writes[0])."))
     #expect(lines.contains("CRDT discarded \(discarded) of \(writes[1]) in conflicts."))

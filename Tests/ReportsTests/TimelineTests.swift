@@ -36,7 +36,7 @@ import Testing
     [1, 2, 3, 4] as [UInt64])
   func namesTheRegionsThatWentDown(choice: String, seed: UInt64) throws {
     let run = try run("{every: 3s, for: 1s, crash: \(choice)}", seed: seed)
-    let down = run.measures.outages.map(\.region)
+    let down = run.measures.recovery.outages.map(\.region)
     #expect(down.count == 3)
     #expect(
       faultLines(run) == zip(down, [4, 7, 10]).map { "fault crash: \($0), until \($1).0 s" })
@@ -45,7 +45,7 @@ import Testing
   @Test(arguments: [1, 2, 3, 4] as [UInt64])
   func equalEntriesHaveTheirOwnRegions(seed: UInt64) throws {
     let run = try run("{at: 2s, outage: any}, {at: 2s, outage: any}", seed: seed)
-    let down = run.measures.outages.map { "fault outage: \($0.region), permanent" }
+    let down = run.measures.recovery.outages.map { "fault outage: \($0.region), permanent" }
     #expect(Set(faultLines(run)) == Set(down))
   }
 

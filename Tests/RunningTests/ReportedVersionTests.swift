@@ -34,7 +34,7 @@ import Testing
     #expect(check.verdict.anomalies.first?.name == anomaly)
     #expect(!run.history.hasVersions)
     #expect(run.measures.lostAcknowledgedWrites == 0, "the registers are sound")
-    #expect(run.measures.staleness.stale == 0)
+    #expect(run.measures.data.staleness.stale == 0)
     var blind = RunOptions()
     blind.blackBox = true
     let seen = try self.run("none", blind)

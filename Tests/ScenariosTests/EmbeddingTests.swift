@@ -10,7 +10,7 @@ import Testing
     let scenario = try Scenario.load(path: path)[0]
     let run = try Runner.run(scenario, seed: 7).run
     #expect(run.verdict == .holds)
-    #expect(run.measures.availability > 0.5)
+    #expect(run.measures.service.availability > 0.5)
     #expect(run.checks.map(\.name).contains("bank"))
     #expect(run.history.count > 100)
   }

@@ -25,7 +25,7 @@ import Testing
     let run = try Runner.run(scenario, seed: 1, .forDecisions).run
     let size = RunSize(scenario)
     let operations =
-      size.operations / (run.measures.operationsPerSecond * scenario.duration.seconds)
+      size.operations / (run.measures.requests.perSecond * scenario.duration.seconds)
     #expect((1 / factor...factor).contains(operations), "\(scenario.title)")
     #expect((0.2...5).contains(size.events / Double(run.events)), "\(scenario.title)")
   }

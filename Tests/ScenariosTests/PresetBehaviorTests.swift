@@ -134,7 +134,7 @@ import Testing
         workload: "kind: register, keys: \(keys), timeout: 20s, mix: {read: 50, write: 50}",
         think: "400ms")
       #expect(verdict("linearizable", run) == .holds && verdict("no-dirty-reads", run) == .holds)
-      return run.measures.fail
+      return run.measures.requests.fail
     }
     #expect(try failures("", keys: 1) > 0)
     #expect(try failures("", keys: 100_000) == 0)

@@ -75,11 +75,11 @@ import Testing
     for seed in UInt64(1)...3 {
       let drowned = try runScenario(scenario(rate: 28), seed: seed).measures
       let tier = try #require(drowned.capacity?.regions[1])
-      #expect(drowned.finalAvailability < 0.2)
+      #expect(drowned.service.finalAvailability < 0.2)
       #expect(try #require(tier.late).utilisation > 0.99, "all are busy, in vain")
       #expect(tier.wasted > tier.served / 3)
       let held = try runScenario(scenario(rate: 18), seed: seed).measures
-      #expect(held.finalAvailability > 0.97)
+      #expect(held.service.finalAvailability > 0.97)
       #expect(try #require(held.capacity?.regions[1].late).utilisation < 0.99)
     }
   }
@@ -89,7 +89,7 @@ import Testing
   func sheddingKeepsGoodput(_ shed: String) throws {
     let run = try runScenario(
       scenario(rate: 28, "{replicas: 4, rate: 5/s, \(shed)}"))
-    let share = run.measures.finalAvailability
+    let share = run.measures.service.finalAvailability
     #expect(share > 0.5 && share < 0.78, "\(share)")
     let tier = try #require(run.measures.capacity?.regions[1])
     #expect(tier.shed + tier.expired > 100)
@@ -103,7 +103,7 @@ import Testing
     func share(_ retries: String, _ seed: UInt64) throws -> Double {
       let run = try runScenario(
         scenario(rate: 28, retries: retries, duration: 100, fault: Self.storm), seed: seed)
-      return run.measures.finalAvailability
+      return run.measures.service.finalAvailability
     }
     for seed in UInt64(1)...3 {
       #expect(try share(", retries: {attempts: 4}", seed) < 0.3)
@@ -117,14 +117,14 @@ import Testing
       scenario(
         rate: 20, retries: ", retries: {attempts: 3, next-region: false}",
         fault: "{at: 40s, for: 20s, crash: us-east-1}"))
-    let retries = try #require(run.measures.retries)
+    let retries = try #require(run.measures.requests.retries)
     #expect(retries.retries > 50 && retries.denied == 0)
     #expect(retries.amplification > 1 && retries.amplification < 3)
     // Refused at once, tried again where the router sends next: but for requests that were caught.
-    #expect(run.measures.availability > 0.9)
+    #expect(run.measures.service.availability > 0.9)
     let without = try runScenario(
       scenario(rate: 20, fault: "{at: 40s, for: 20s, crash: us-east-1}"))
-    #expect(without.measures.retries == nil)
+    #expect(without.measures.requests.retries == nil)
   }
 
   /// A write that nobody answered is never sent again: each value is written once at most.
@@ -164,8 +164,8 @@ import Testing
       faults: [{at: 5s, for: 10s, crash: a}]
       """
     let run = try runScenario(text)
-    #expect(run.measures.availability > 0.99)
-    #expect(try #require(run.measures.retries).retries > 100)
+    #expect(run.measures.service.availability > 0.99)
+    #expect(try #require(run.measures.requests.retries).retries > 100)
     let history = run.history
     #expect(
       (0..<history.count).contains {
@@ -188,7 +188,7 @@ import Testing
     let run = try runScenario(text)
     let tiers = try #require(run.measures.capacity?.regions)
     #expect(tiers[0].lost > 3 && tiers[1].lost == 0)
-    #expect(run.measures.fail > 50)
+    #expect(run.measures.requests.fail > 50)
     #expect(run.defects.isEmpty)
   }
 
@@ -212,8 +212,8 @@ import Testing
     let more = try #require(survivor.replicas.dropFirst().first).at
     #expect(more > .seconds(60 + 195) && more < .seconds(60 + 330), "\(more)")
     #expect(try #require(survivor.late).load < 1)
-    #expect(run.measures.finalAvailability > 0.97)
-    #expect(run.measures.availability < 0.95)
+    #expect(run.measures.service.finalAvailability > 0.97)
+    #expect(run.measures.service.availability < 0.95)
   }
 
   /// Two regions have a new configuration at different times.

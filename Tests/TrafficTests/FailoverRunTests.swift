@@ -244,11 +244,11 @@ import Testing
     #expect(run.faults[0].effect > 0)
     if check == .atApply {
       #expect(traffic.regressions == 0 && traffic.emptied == nil)
-      #expect(run.measures.availability == 1)
+      #expect(run.measures.service.availability == 1)
     } else {
       #expect(traffic.regressions > 0)
       #expect(traffic.emptied != nil && traffic.unanswered > 0)
-      #expect(run.measures.availability < 0.9)
+      #expect(run.measures.service.availability < 0.9)
     }
   }
 }

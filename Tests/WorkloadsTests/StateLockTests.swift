@@ -68,9 +68,9 @@ import Testing
     let skewed = try run(
       slow, "backend: s3-dynamodb, updates: 1", faults: "[{at: 1s, for: 55s, lose: 40%}]",
       duration: "60s")
-    #expect(skewed.measures.refusedReads > 0)
+    #expect(skewed.measures.requests.refusedReads > 0)
     let single = try run("{kind: raft}", "backend: s3-dynamodb, updates: 1")
-    #expect(single.measures.refusedReads == 0)
+    #expect(single.measures.requests.refusedReads == 0)
   }
 
   @Test(.slow) func forcedOpenOnlyTheFencedStateIsSafe() throws {

@@ -170,8 +170,8 @@ package struct LiveComparison {
       let own = Metric(
         name: measure.name, measure: measure, real: found[measure], predicted: expected[measure])
       return switch measure {
-      case .readP99: [median("read-p50", \.reads), own]
-      case .writeP99: [median("write-p50", \.writes), own]
+      case .readP99: [median("read-p50", \.latency.reads), own]
+      case .writeP99: [median("write-p50", \.latency.writes), own]
       default: [own]
       }
     }.filter { $0.real != nil || $0.predicted != nil }

@@ -130,7 +130,7 @@ final class RunFolders {
     guard let out, let reports else { return }
     let name: String = fileName(run.scenario, run.variant, run.seed)
     let tables = [
-      ("\(name).losses.csv", run.measures.losses.isEmpty ? nil : LossLedger.text(run)),
+      ("\(name).losses.csv", run.measures.data.losses.isEmpty ? nil : LossLedger.text(run)),
       ("\(name).discarded.csv", SQLReport(run).csv),
     ]
     var texts: [(name: String, text: String)] = tables.compactMap { file, csv in

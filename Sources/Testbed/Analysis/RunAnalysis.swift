@@ -48,7 +48,7 @@ extension Run {
       ?? HistoryOnlyAnalysis()
     lazy var registers = RegisterChecks(recording, of: scenario, options)
     var measures = try Measures(recording, of: scenario, workload) { registers }
-    recording.faults = measures.faults
+    recording.faults = measures.data.faults
     measures.add(scenario.catalog.figures, of: recording.clients.history)
     let broken = BrokenAssumption.all(in: recording, of: scenario, measures)
     let judge = Judge(

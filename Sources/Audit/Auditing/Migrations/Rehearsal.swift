@@ -266,7 +266,7 @@ struct Rehearsal: Sendable {
 
   /// A link stays stopped if it never resumes, or if a step waits for it first.
   private func linkStop(in run: Run) -> (severity: MigrationAudit.Severity, line: String)? {
-    let events = run.measures.linkLog?.events ?? []
+    let events = run.measures.database.linkLog?.events ?? []
     let stops = events.filter { $0.kind == .stopped }
     let lasting = stops.first { stop in
       guard

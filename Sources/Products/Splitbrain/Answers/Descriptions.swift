@@ -54,8 +54,8 @@ extension Scorecard.Design: CustomStringConvertible {
 
 extension Measures: CustomStringConvertible {
   public var description: String {
-    "ok \(grouped(ok)), fail \(grouped(fail)), unknown \(grouped(info)); "
-      + "\(percentText(availability)) available"
+    "ok \(grouped(requests.ok)), fail \(grouped(requests.fail)), unknown \(grouped(requests.info)); "
+      + "\(percentText(service.availability)) available"
   }
 }
 

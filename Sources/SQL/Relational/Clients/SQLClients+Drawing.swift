@@ -7,14 +7,14 @@ import Workloads
 
 extension SQLClients {
   /// The limit on the total time that a script skips: 200 years (`longest` is one year). SQL's clock overflows after 292.
-  private static let mostSkipped: Duration = Duration.longest * 200
+  private static let maxSkippedTime: Duration = Duration.longest * 200
 
   /// Returns a client's next request.
   mutating func draw(for client: Int, _ application: SQLApplication, _ random: inout Random)
     -> PendingCall
   {
     if let turn = script.takeTurn(of: client) {
-      if let skip = turn.call?.skip { skipped = min(skipped + skip, Self.mostSkipped) }
+      if let skip = turn.call?.skip { skipped = min(skipped + skip, Self.maxSkippedTime) }
       return draw(turn.transaction, as: turn.call, client: client, application, &random)
     }
     guard let mix = application.mix else {

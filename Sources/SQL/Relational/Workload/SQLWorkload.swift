@@ -152,11 +152,6 @@ package struct SQLWorkload: Workload {
     clients.homeKey(of: transaction, arguments, in: application)
   }
 
-  /// Returns the region that runs a call, or nil if `homes` does not route it.
-  package func home(of transaction: Int, _ arguments: [Datum]) -> Region.ID? {
-    clients.home(of: transaction, arguments, in: application)
-  }
-
   package mutating func next(
     for client: Int, _ supports: (Operation) -> Bool, _ random: inout Random
   ) -> Intent {

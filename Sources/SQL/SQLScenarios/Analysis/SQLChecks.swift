@@ -189,8 +189,9 @@ final class SQLChecks {
 
   private func lostWrites(_ measures: Measures) -> Verdict {
     verdict(
-      Guarantee.noLostWrites.rawValue, measures.losses, judged: measures.acknowledgedWrites,
-      unknown: measures.unknownLosses, summary: "no acknowledged transaction was lost"
+      Guarantee.noLostWrites.rawValue, measures.data.losses,
+      judged: measures.requests.acknowledgedWrites,
+      unknown: measures.data.unknownLosses, summary: "no acknowledged transaction was lost"
     ) { loss in
       let call = Int64(loss.row + 1)
       let entries = evidence.dropped.filter { $0.loser == call }

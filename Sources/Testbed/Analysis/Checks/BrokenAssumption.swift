@@ -94,14 +94,14 @@ package enum BrokenAssumption: String, Sendable, CaseIterable {
       case .lostSyncs: details.commitsForgotten > 0
       case .restoredDisk: details.wasRestored
       case .lostRegion:
-        hasLostRegion && measures.isLostByFailure && (lostDisks > 1 || !toleratesOneDisk)
+        hasLostRegion && measures.data.isLostByFailure && (lostDisks > 1 || !toleratesOneDisk)
       case .lostDisk: details.disksReplaced == 1 && !toleratesOneDisk
       case .lostDisks: details.disksReplaced > 0 && lostDisks > 1
       case .lostDiskAndMembers: details.disksReplaced == 1 && toleratesOneDisk && hasRemoval
       case .stuckSurvivors:
         hasLostRegion
           && (!recording.clients.unreadableKeys.isEmpty
-            || !measures.outages.allSatisfy(\.isSurvived))
+            || !measures.recovery.outages.allSatisfy(\.isSurvived))
       case .duplicates, .reordering: assumption.reasonToStop(in: recording) != nil
       case .unreliableLinks:
         [(UntoleratedDelivery.duplicate, Self.duplicates), (.reordered, .reordering)].contains {

@@ -112,7 +112,7 @@ extension Judge {
       missing.append("the strategy does not support some of the workload's requests")
     }
     if let limit = recording.callRecord?.exceededLimit { missing.append(limit) }
-    if measures.ok == 0 { missing.append("no client request succeeded") }
+    if measures.requests.ok == 0 { missing.append("no client request succeeded") }
     // What should break and does is shown, however little happened.
     let isShown = scenario.expectations.contains { expectation in
       if case .guarantee(_, .violated) = expectation.subject { true } else { false }
@@ -157,8 +157,8 @@ extension Judge {
   /// that, and so do operations during a fault that had an effect.
   private var hasConcurrency: Bool {
     let anomalies = [
-      measures.conflicts ?? 0, measures.discardedWrites ?? 0, measures.lostAcknowledgedWrites,
-      measures.staleness.stale,
+      measures.conflicts ?? 0, measures.data.discardedWrites ?? 0, measures.lostAcknowledgedWrites,
+      measures.data.staleness.stale,
     ]
     let windows = zip(scenario.faults, faults).filter { $1.effect > 0 }.flatMap(\.0.windows)
     let start = recording.load.lowerBound.nanoseconds

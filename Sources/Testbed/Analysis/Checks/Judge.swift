@@ -83,7 +83,8 @@ struct Judge {
         }
         if guarantee == .noLostWrites, checksLossesByMetric {
           let traced = Verdict(
-            checker: guarantee.rawValue, judged: measures.acknowledgedWrites, anomalies: [],
+            checker: guarantee.rawValue, judged: measures.requests.acknowledgedWrites,
+            anomalies: [],
             summary: "a surviving region has each acknowledged write")
           return check(guarantee, lostWrites(given: traced))
         }

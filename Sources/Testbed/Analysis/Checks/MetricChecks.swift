@@ -38,7 +38,9 @@ extension Judge {
 
   private func text(ofBound bound: Int64, on measure: Measure, limit: Int64) -> String {
     let value: String = measure.text(bound, besides: limit)
-    guard let percentile = measures.duePercentiles[measure] else { return "at least \(value)" }
+    guard let percentile = measures.latency.duePercentiles[measure] else {
+      return "at least \(value)"
+    }
     guard percentile.unansweredShare > 0 else {
       return "\(value), with the requests that waiting clients could not send"
     }
@@ -54,8 +56,11 @@ extension Judge {
       return "not priced: \(unpriced.map(\.name).joined(separator: ", "))"
     }
     // Only served-requests counts the requests that were never sent.
-    guard Measures.isOverloaded(measures.unasked), measure != .servedRequests else { return nil }
-    return Measures.overloadText(measures.unasked, isStrained: measures.isStrained)
+    guard Measures.isOverloaded(measures.requests.unservedShare), measure != .servedRequests else {
+      return nil
+    }
+    return Measures.overloadText(
+      measures.requests.unservedShare, isStrained: measures.requests.isStrained)
   }
 
   /// A scenario that has a runbook says that its steps work, unless it expects otherwise.

@@ -55,7 +55,7 @@ extension Judge {
 
   /// Whether the metric of lost writes decides that promise, because the workload's final reads cannot.
   var checksLossesByMetric: Bool {
-    promised.contains(.noLostWrites) && measures.unknownLosses == nil
+    promised.contains(.noLostWrites) && measures.data.unknownLosses == nil
       && !type(of: scenario.workload.workload).guarantees.contains(.noLostWrites)
   }
 

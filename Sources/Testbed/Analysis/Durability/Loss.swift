@@ -18,9 +18,10 @@ package struct Loss: Sendable {
 extension Judge {
   /// The verdict on the metric's lost writes. It takes its counterexamples from the verdict on the final reads, where they show a loss.
   func lostWrites(given finalReads: Verdict) -> Verdict {
-    let losses = measures.losses
+    let losses = measures.data.losses
     guard !losses.isEmpty else {
-      guard finalReads.validity == .violated, measures.unknownLosses == nil, recording.mayEndApart
+      guard finalReads.validity == .violated, measures.data.unknownLosses == nil,
+        recording.mayEndApart
       else { return finalReads }
       return Verdict(
         checker: finalReads.checker, judged: finalReads.judged, anomalies: [],

@@ -20,7 +20,7 @@ package struct CellOutage: Sendable {
 
   /// Returns nil unless the run is the cell of a failure, with recovery probes.
   init?(_ judge: Judge) {
-    let (recording, outages) = (judge.recording, judge.measures.longestOutages)
+    let (recording, outages) = (judge.recording, judge.measures.recovery.longestOutages)
     guard let kind = judge.scenario.cell?.failure?.kind, !outages.isEmpty,
       let window = recording.faultTimes.first?.window
     else { return nil }

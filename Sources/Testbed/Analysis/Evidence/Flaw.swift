@@ -94,7 +94,7 @@ extension Judge {
 
   private func isInvariant(_ guarantee: Guarantee) -> Bool {
     Flaw.invariants.contains(guarantee)
-      || Flaw.totals.contains(guarantee) && !measures.isLostByFailure
+      || Flaw.totals.contains(guarantee) && !measures.data.isLostByFailure
       || scenario.invariants.contains { $0.name == guarantee.rawValue }
   }
 
@@ -103,6 +103,6 @@ extension Judge {
     guard case .open = scenario.workload.load.arrival else { return false }
     return service.isQueueGrowing || databaseLoad.normal.saturated(among: [.cores]) != nil
       || scenario.hasSpareClients && scenario.faults.isEmpty
-        && Measures.isOverloaded(measures.unasked)
+        && Measures.isOverloaded(measures.requests.unservedShare)
   }
 }

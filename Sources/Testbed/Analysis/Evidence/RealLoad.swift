@@ -47,8 +47,8 @@ extension Judge {
 
   /// The metrics of a load test after a failure. An overload has no bound on latency, and lasts as long as the failure.
   func valuesAfterFailure(saturates: Bool) -> [Measure: Double] {
-    let sent: Int = measures.ok + measures.fail + measures.info
-    let served: Double = measures.operationsPerSecond * scenario.duration.seconds
+    let sent: Int = measures.requests.ok + measures.requests.fail + measures.requests.info
+    let served: Double = measures.requests.perSecond * scenario.duration.seconds
     let seconds = (scenario.duration - scenario.loadDelay).seconds
     var values: [Measure: Double] = [
       .throughput: served * Double(scenario.sampleFactor) / seconds
@@ -61,7 +61,7 @@ extension Judge {
       }
     } else if let rate = scenario.workload.load.rate, sent > 0 {
       values[.throughput] =
-        rate * Double(scenario.sampleFactor) * Double(measures.answered) / Double(sent)
+        rate * Double(scenario.sampleFactor) * Double(measures.requests.answered) / Double(sent)
     }
     return values
   }
@@ -84,18 +84,20 @@ extension Judge {
       }
     }
     // The share of answers does not vary with the number of arrivals, and does not depend on the end of a short run.
-    let due = measures.ok + measures.fail + measures.info + measures.neverBegun
+    let due =
+      measures.requests.ok + measures.requests.fail + measures.requests.info
+      + measures.requests.neverBegun
     if scenario.workload.load.rate != nil, scenario.workload.load.operations == nil, due > 0 {
-      values[.throughput] = scenario.realRate * Double(measures.answered) / Double(due)
+      values[.throughput] = scenario.realRate * Double(measures.requests.answered) / Double(due)
     } else {
-      values[.throughput] = measures.operationsPerSecond * factor
+      values[.throughput] = measures.requests.perSecond * factor
     }
     return values
   }
 
   /// The real write rate times the time for which its writes were exposed; nil if none was.
   private var expectedLostWrites: Double? {
-    let exposed = measures.exposure.secondsByRegion
+    let exposed = measures.data.exposure.secondsByRegion
     let firstFault =
       recording.faultTimes.map(\.window.lowerBound).min() ?? recording.load.upperBound
     let start = recording.load.lowerBound.nanoseconds

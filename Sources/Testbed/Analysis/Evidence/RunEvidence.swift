@@ -77,7 +77,7 @@ extension Judge {
     if scenario.cell?.isLoadTest == true { return ofLoadTest(evidence, service) }
     evidence.lacksClients =
       scenario.workload.load.rate != nil && scenario.script == nil
-      && (measures.hasBacklog || service.lacksClients && scenario.cell?.failure == nil)
+      && (measures.recovery.hasBacklog || service.lacksClients && scenario.cell?.failure == nil)
     evidence.lackedOperation = checks.compactMap(\.lackedOperation).first
     for guarantee in Self.sessions { evidence.lackedReads[guarantee.rawValue] = lackedStaleReads }
     evidence.busiestTier = busiestTier?.load
@@ -138,11 +138,11 @@ extension Judge {
   /// The rules for a vendor's latencies apply to each client location as they do to all clients.
   private func vendorEvidence(saturates: Bool) -> VendorEvidence {
     var evidence: VendorEvidence = VendorEvidence(self, saturates: saturates)
-    for place in measures.ofPlaces.compactMap(\.place).distinct {
+    for place in measures.latency.ofPlaces.compactMap(\.place).distinct {
       var judge: Judge = self
       judge.measures = measures.seen(from: place)
       let local: VendorEvidence = VendorEvidence(judge, saturates: saturates)
-      for measure in measures.ofPlaces where measure.place == place {
+      for measure in measures.latency.ofPlaces where measure.place == place {
         evidence.bounds[measure] = local.bounds[measure.ofAllClients]
         evidence.assumptions[measure] = local.assumptions[measure.ofAllClients]
       }

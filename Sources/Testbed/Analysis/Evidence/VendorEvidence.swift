@@ -302,7 +302,7 @@ package struct VendorEvidence: Sendable {
   }
 
   private mutating func addWriteLatency(_ latency: Vendor.WriteLatency, _ judge: Judge) {
-    guard let farthest = judge.oneWayLatencies.max(), judge.measures.acknowledgedWrites > 0
+    guard let farthest = judge.oneWayLatencies.max(), judge.measures.requests.acknowledgedWrites > 0
     else { return }
     let extra = Double(latency.roundTrips - 1) * 2 * farthest + latency.plus.seconds
     for measure in Self.writeLatencies {

@@ -40,17 +40,17 @@ extension Run {
     context.setting = setting
     context.gaps = gaps
     context.faults = faults.count
-    context.acknowledgedWrites = measures.acknowledgedWrites
+    context.acknowledgedWrites = measures.requests.acknowledgedWrites
     context.clients = measures.places.reduce(0) { $0 + $1.clients }
     context.clientsNeverRecovered =
       measures.recovery.times == nil && hasUnreadableKeys
-      ? context.clients : measures.strandedClients
+      ? context.clients : measures.recovery.strandedClients
     context.service = service
     let statedDelay: Double? = origin.first?.source["workload"]?["statement-delay"]?.seconds
     if runsCallsWhole, let statedDelay, statedDelay > 0 {
       context.assumptions = ["Its calls run whole, so they leave out statement-delay."]
     }
-    if measures.emulatesCounters {
+    if measures.database.emulatesCounters {
       context.assumptions.append(
         "Clients read a counter and write it back, because this model has no counters.")
     }
@@ -104,7 +104,7 @@ extension Run {
   }
 
   private var hiddenData: String? {
-    guard hidesData, let reason = measures.unknownLosses else { return nil }
+    guard hidesData, let reason = measures.data.unknownLosses else { return nil }
     return "\(RunFindings.unknownWrites), because \(reason)."
   }
 
@@ -113,13 +113,15 @@ extension Run {
 
   private var service: RunFindings.Service {
     var service = RunFindings.Service(
-      loss: measures.lostService, clientsInLostRegions: measures.tiedClients)
-    service.otherRecoverySeconds = measures.otherRecovery.flatMap { times in
+      loss: measures.service.lost, clientsInLostRegions: measures.recovery.tiedClients)
+    service.otherRecoverySeconds = measures.recovery.timesWithoutTied.flatMap { times in
       (times.clients == 0 ? .zero : times.most).map { ($0.seconds * 1e6).rounded() / 1e6 }
     }
-    if !faults.isEmpty, measures.hasAvailability, let reason = measures.unknownRecovery {
+    if !faults.isEmpty, measures.service.hasAvailability,
+      let reason = measures.recovery.unknownReason
+    {
       service.remark = "the RTO is unknown, because \(reason)."
-    } else if measures.strandedClients > 0, measures.hasLastingFault {
+    } else if measures.recovery.strandedClients > 0, measures.recovery.hasLastingFault {
       service.remark = "a fault had not ended when the load stopped, so clients may recover later."
     }
     return service
@@ -175,8 +177,8 @@ extension Run {
     let diverged = checks.contains {
       $0.name == Guarantee.converged.rawValue && $0.verdict.validity == .violated
     }
-    guard diverged, !measures.regionsWithoutData.isEmpty else { return nil }
-    let names = measures.regionsWithoutData.map(topology.name).joined(separator: " and ")
+    guard diverged, !measures.database.regionsWithoutData.isEmpty else { return nil }
+    let names = measures.database.regionsWithoutData.map(topology.name).joined(separator: " and ")
     return "the regions diverge because \(names) lost a disk, and no copy has restored the data."
   }
 
@@ -185,13 +187,13 @@ extension Run {
     let converged = checks.contains {
       $0.name == Guarantee.converged.rawValue && $0.verdict.validity == .holds
     }
-    guard converged, measures.rowsRepairedByReads > 0 else { return nil }
+    guard converged, measures.database.rowsRepairedByReads > 0 else { return nil }
     return "the regions converged only because the final reads of the run repaired stale rows."
   }
 
   /// A link that is still stopped is a violation, but one that has resumed would go unmentioned.
   private var resumedLinks: String? {
-    let stops = measures.linkLog?.events.count { $0.kind == .stopped } ?? 0
+    let stops = measures.database.linkLog?.events.count { $0.kind == .stopped } ?? 0
     guard stops > 0, sql?.stoppedLinks.isEmpty != false else { return nil }
     return "replication stopped \(stops == 1 ? "once" : "\(grouped(stops)) times"), and resumed."
   }

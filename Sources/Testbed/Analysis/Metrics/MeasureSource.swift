@@ -52,7 +52,7 @@ extension Measure {
 
 extension Measures {
   /// All metrics of the run's catalog, and those of client locations that the scenario limits.
-  package var all: [Measure] { Measure.standard + added.map(\.measure) + ofPlaces }
+  package var all: [Measure] { Measure.standard + added.map(\.measure) + latency.ofPlaces }
 
   /// The metric with this name in `expect:`, in its `Measure.Unit`. It is nil if the metric does not exist or is
   /// unknown, and infinite for `never`.
@@ -65,8 +65,10 @@ extension Measures {
 
   /// Nil if there was nothing to measure, `.max` for what never came.
   package func amount(of measure: Measure) -> Int64? {
-    if let place = measure.place ?? viewpoint, measure.place != nil || measure.percentile != nil {
-      return percentileSamples[measure.at(place)]?.amount
+    if let place = measure.place ?? latency.viewpoint,
+      measure.place != nil || measure.percentile != nil
+    {
+      return latency.percentileSamples[measure.at(place)]?.amount
     }
     if let compute = measure.builtIn { return compute(self) }
     return added.first { $0.measure == measure }?.amount

@@ -54,7 +54,7 @@ extension Measure {
     "rpo", in: .time, better: .lower, needs: .faults,
     "Recovery point: the last instant at which the failed side could acknowledge a write, minus the acknowledgement time of "
       + "the oldest lost write. It is 0 if no write was lost. The run reports its largest incident."
-  ) { $0.unknownLosses == nil ? Int64(($0.recovery.rpoSeconds * 1e9).rounded()) : nil }
+  ) { $0.data.unknownLosses == nil ? Int64(($0.data.rpoSeconds * 1e9).rounded()) : nil }
 
   /// The RPO that the worst incident would have had if clients had written continuously. Scenarios call it
   /// `rpo-exposure`.
@@ -62,14 +62,14 @@ extension Measure {
     "rpo-exposure", in: .time, better: .lower, needs: .faults,
     "The RPO that the worst incident would have had if clients had written continuously. It is about the replication lag plus "
       + "the one-way latency, more if replication had stalled, and 0 if a survivor stores each write before it is acknowledged."
-  ) { $0.exposure.largest?.nanoseconds }
+  ) { $0.data.exposure.largest?.nanoseconds }
 
   /// The longest time from a write's acknowledgement until every surviving replica has it. Scenarios call it `replication-lag`.
   public static let replicationLag: Measure = Measure(
     "replication-lag", in: .time, better: .lower,
     "The longest time from a write's acknowledgement until every surviving replica has applied it. A lost write counts until "
       + "it is lost. It is never if a replica still lacks a write after all faults have ended."
-  ) { $0.replicationLag }
+  ) { $0.data.replicationLag }
 
   /// The share of time with service, averaged over clients. Scenarios call it `availability`.
   public static let availability = Measure(
@@ -81,20 +81,22 @@ extension Measure {
     load. A client whose request is lost in a short fault waits longer than this metric shows; \
     see served-requests.
     """
-  ) { $0.wasAsked && $0.hasAvailability ? share($0.availability) : nil }
+  ) { !$0.requests.isEmpty && $0.service.hasAvailability ? share($0.service.availability) : nil }
 
   /// Availability in the last quarter of the workload. Scenarios call it `final-availability`.
   public static let finalAvailability = Measure(
     "final-availability", in: .share, better: .higher,
     "Availability in the last quarter of the workload."
-  ) { $0.wasAsked && $0.hasAvailability ? share($0.finalAvailability) : nil }
+  ) {
+    !$0.requests.isEmpty && $0.service.hasAvailability ? share($0.service.finalAvailability) : nil
+  }
 
   /// The share of scheduled requests that were answered. Scenarios call it `served-requests`.
   public static let servedRequests = Measure(
     "served-requests", in: .share, better: .higher,
     "The share of scheduled requests that were answered. A refusal by the request's own "
       + "condition is an answer."
-  ) { $0.wasAsked ? share($0.servedRequests) : nil }
+  ) { $0.requests.isEmpty ? nil : share($0.requests.servedShare) }
 
   /// Time without service (see availability), averaged over clients. Scenarios call it `error-time`.
   public static let errorTime = Measure(
@@ -103,7 +105,7 @@ extension Measure {
   ) { measures in
     let clients = measures.places.reduce(0) { $0 + $1.clients }
     let sum = measures.places.reduce(0.0) { $0 + $1.errorSeconds * Double($1.clients) }
-    return clients > 0 && measures.hasAvailability
+    return clients > 0 && measures.service.hasAvailability
       ? Int64((sum / Double(clients) * 1e9).rounded()) : nil
   }
 
@@ -146,7 +148,7 @@ extension Measure {
     "retries", in: .count, better: .lower, needs: .retries,
     "Requests that clients retried."
   ) { measures in
-    measures.retries.map { Int64($0.retries) }
+    measures.requests.retries.map { Int64($0.retries) }
   }
 
   /// Time from the fault that caused the first failover until every client that honours the DNS TTL has switched to
@@ -193,7 +195,7 @@ extension Measure {
   public static let throughput = Measure(
     "throughput", in: .rate, better: .higher,
     "Answered operations per second of simulated time. A refusal by the operation's own condition is an answer."
-  ) { Int64(($0.operationsPerSecond * 1e3).rounded()) }
+  ) { Int64(($0.requests.perSecond * 1e3).rounded()) }
 
   /// Acknowledged writes that never reached a surviving replica, were rolled back by a failover, or lost conflict
   /// resolution to a write that was acknowledged before they were invoked. Scenarios call it
@@ -202,7 +204,7 @@ extension Measure {
     "lost-acknowledged-writes", in: .count, better: .lower,
     "Acknowledged writes that never reached a surviving replica, were rolled back by a failover, or lost conflict "
       + "resolution to a write that was acknowledged before they were invoked. A later write to the key does not hide a loss."
-  ) { $0.unknownLosses == nil ? Int64($0.lostAcknowledgedWrites) : nil }
+  ) { $0.data.unknownLosses == nil ? Int64($0.lostAcknowledgedWrites) : nil }
 
   /// Acknowledged writes that lost conflict resolution to a write that had not seen them, and are not lost writes.
   /// Scenarios call it `discarded-writes`.
@@ -210,7 +212,7 @@ extension Measure {
     "discarded-writes", in: .count, better: .lower,
     "Acknowledged writes that lost conflict resolution to a write that had not seen them, and are not lost writes. This is "
       + "the routine cost of last-writer-wins."
-  ) { $0.discardedWrites.map(Int64.init) }
+  ) { $0.data.discardedWrites.map(Int64.init) }
 
   /// Acknowledged updates that read the same value as another update, so that one of the two missed the other.
   /// Scenarios call it `lost-updates`.
@@ -220,7 +222,7 @@ extension Measure {
       + "missed the other. With SQL, every update on a losing branch of a row's versions counts. "
       + "If clients read a counter and write it back, every update that its final value lacks counts."
   ) { measures in
-    measures.lostUpdates.map { Int64($0) }
+    measures.data.lostUpdates.map { Int64($0) }
   }
 
   /// Writes that conflicted with a concurrent write. Scenarios call it `conflicts`.
@@ -239,20 +241,20 @@ extension Measure {
     "refused-reads", in: .count, better: .lower, needs: .refusedReads,
     "Reads that were rejected as inconsistent, such as a state file that does not match its "
       + "digest."
-  ) { Int64($0.refusedReads) }
+  ) { Int64($0.requests.refusedReads) }
 
   /// Median service time, from request to response, of all answered operations. Scenarios call it `p50`.
   public static let p50 = Measure(
     "p50", in: .time, better: .lower,
     "Median service time, from request to response, of all answered operations."
-  ) { time($0.overall?.service.p50) }
+  ) { time($0.latency.overall?.service.p50) }
 
   /// The 95th percentile of service time, from request to response, of all answered operations. Scenarios call it
   /// `p95`.
   public static let p95 = Measure(
     "p95", in: .time, better: .lower,
     "The 95th percentile of service time, from request to response, of all answered operations."
-  ) { time($0.overall?.service.p95) }
+  ) { time($0.latency.overall?.service.p95) }
 
   /// The 99th percentile of service time, from request to response, of all answered operations. Scenarios call it
   /// `p99`.
@@ -260,25 +262,25 @@ extension Measure {
     "p99", in: .time, better: .lower,
     "The 99th percentile of service time, from request to response, of all answered operations. "
       + "A limit on any percentile counts an unanswered request as too slow."
-  ) { time($0.overall?.service.p99) }
+  ) { time($0.latency.overall?.service.p99) }
 
   /// The maximum service time, from request to response. Scenarios call it `max`.
   public static let max = Measure(
     "max", in: .time, better: .lower,
     "The maximum service time, from request to response."
-  ) { time($0.overall?.service.max) }
+  ) { time($0.latency.overall?.service.max) }
 
   /// The 99th percentile of the service time of reads, including read-only transactions. Scenarios call it `read-p99`.
   public static let readP99 = Measure(
     "read-p99", in: .time, better: .lower,
     "The 99th percentile of the service time of reads, including read-only transactions."
-  ) { time($0.reads?.service.p99) }
+  ) { time($0.latency.reads?.service.p99) }
 
   /// The 99th percentile of the service time of writes. Scenarios call it `write-p99`.
   public static let writeP99 = Measure(
     "write-p99", in: .time, better: .lower,
     "The 99th percentile of the service time of writes."
-  ) { time($0.writes?.service.p99) }
+  ) { time($0.latency.writes?.service.p99) }
 
   /// The 99th percentile of response time: from an operation's scheduled start to its response, including the wait for
   /// a connection. Scenarios call it `response-p99`.
@@ -286,7 +288,7 @@ extension Measure {
     "response-p99", in: .time, better: .lower,
     "The 99th percentile of response time: from an operation's scheduled start to its response, "
       + "including any wait for a connection."
-  ) { time($0.overall?.response.p99) }
+  ) { time($0.latency.overall?.response.p99) }
 
   /// The median service time before the first fault. Scenarios call it `steady-p50`.
   public static let steadyP50 = Measure(
@@ -318,21 +320,21 @@ extension Measure {
   public static let staleness = Measure(
     "staleness", in: .time, better: .lower,
     "The 99th percentile of read staleness: the time since the returned value was overwritten."
-  ) { $0.staleness.judged > 0 ? $0.staleness.age.p99 : nil }
+  ) { $0.data.staleness.judged > 0 ? $0.data.staleness.age.p99 : nil }
 
   /// The 99th percentile of the number of newer writes that a read missed. Scenarios call it `version-staleness`.
   public static let versionStaleness = Measure(
     "version-staleness", in: .count, better: .lower,
     "The 99th percentile of the number of newer writes that a read missed."
-  ) { $0.staleness.judged > 0 ? $0.staleness.lag.p99 : nil }
+  ) { $0.data.staleness.judged > 0 ? $0.data.staleness.lag.p99 : nil }
 
   /// The share of reads that returned an overwritten value. Scenarios call it `stale-reads`.
   public static let staleReads = Measure(
     "stale-reads", in: .share, better: .lower,
     "The share of reads that returned an overwritten value."
   ) {
-    $0.staleness.judged > 0
-      ? share(Double($0.staleness.stale) / Double($0.staleness.judged)) : nil
+    $0.data.staleness.judged > 0
+      ? share(Double($0.data.staleness.stale) / Double($0.data.staleness.judged)) : nil
   }
 
   /// Dollars per month: usage before the first fault, extrapolated to the offered load and to 730 hours, at the prices
@@ -369,15 +371,16 @@ extension Measures {
     let reason =
       switch measure {
       case .rto, .rtoFirst, .rtoP50, .rtoLast:
-        unknownRecovery ?? leastRecovery.map { _ in RecoveryTimes.tooSoonReason }
-      case .availability, .finalAvailability, .errorTime: hasAvailability ? nil : unknownRecovery
-      case .rpo, .lostAcknowledgedWrites, .discardedWrites: unknownLosses
-      case .rpoExposure: exposure.unknownReason
+        recovery.unknownReason ?? recovery.lowerBounds.map { _ in RecoveryTimes.tooSoonReason }
+      case .availability, .finalAvailability, .errorTime:
+        service.hasAvailability ? nil : recovery.unknownReason
+      case .rpo, .lostAcknowledgedWrites, .discardedWrites: data.unknownLosses
+      case .rpoExposure: data.exposure.unknownReason
       case .replicationLag: "no acknowledged write was traced to another replica"
-      case _ where measure.prerequisite == .isolation && transactionRetries == nil:
+      case _ where measure.prerequisite == .isolation && requests.transactionRetries == nil:
         "it needs SQL transactions with an isolation level"
       case _ where measure.prerequisite == .links: "it needs the simulated links of multi-writer"
-      case .staleness, .versionStaleness, .staleReads: unknownStaleness
+      case .staleness, .versionStaleness, .staleReads: data.unknownStaleness
       default: String?.none
       }
     return reason ?? "nothing to measure"
@@ -388,13 +391,13 @@ extension Measures {
   package func lowerBound(of measure: Measure) -> Int64? {
     let time: Duration? =
       switch measure {
-      case .rto: leastRecovery?.most
-      case .rtoFirst: leastRecovery?.first
-      case .rtoP50: leastRecovery?.half
-      case .rtoLast: leastRecovery?.last
+      case .rto: recovery.lowerBounds?.most
+      case .rtoFirst: recovery.lowerBounds?.first
+      case .rtoP50: recovery.lowerBounds?.half
+      case .rtoLast: recovery.lowerBounds?.last
       default: nil
       }
-    return time?.nanoseconds ?? duePercentiles[measure]?.amount
+    return time?.nanoseconds ?? latency.duePercentiles[measure]?.amount
   }
 
   fileprivate var steady: PhaseFigures? { phases.first { $0.phase == .before } }
@@ -403,6 +406,6 @@ extension Measures {
     guard let times = recovery.times else { return nil }
     if let time = times.clients == 0 ? .zero : client(times) { return time.nanoseconds }
     // A longer run can end an outage that has only a lower bound.
-    return leastRecovery.flatMap(client) == nil ? .max : nil
+    return recovery.lowerBounds.flatMap(client) == nil ? .max : nil
   }
 }

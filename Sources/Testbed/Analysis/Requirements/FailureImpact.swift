@@ -35,15 +35,15 @@ package struct FailureImpact: Sendable {
 extension FailureImpact {
   init(_ run: Run) {
     hasFaults = !run.faults.isEmpty
-    outages = run.measures.outages
+    outages = run.measures.recovery.outages
     // The times of outages count from the start of the run.
     let endOfLoad: Instant = .zero + (run.loadEnded - run.start)
     endedOutages = outages.filter { !$0.isSurvived && $0.until < endOfLoad }
-    if !run.evidence.vendor.determinesRecoveryTime { openOutage = run.measures.openOutage }
+    if !run.evidence.vendor.determinesRecoveryTime { openOutage = run.measures.recovery.openOutage }
 
     let testsFailure: Bool = run.evidence.cell?.failure != nil
     let faultsHadNoEffect: Bool = run.faults.allSatisfy { $0.effect == 0 }
-    isUnaffected = testsFailure && faultsHadNoEffect && run.measures.ok > 0
+    isUnaffected = testsFailure && faultsHadNoEffect && run.measures.requests.ok > 0
 
     let failed: Set<Region.ID> = Set(outages.compactMap { run.topology.region(named: $0.region) })
     recordLostNodes(failed, in: run)

@@ -26,7 +26,9 @@ extension MetricResults {
       self[measure].unknownReason = bounds.reason
     }
     for place in simulated.places where place.operations > 0 { addMetrics(of: place) }
-    for (measure, sample) in simulated.percentileSamples { self[measure].percentile = sample }
+    for (measure, sample) in simulated.latency.percentileSamples {
+      self[measure].percentile = sample
+    }
     addLowerBounds(from: simulated)
   }
 
@@ -35,7 +37,7 @@ extension MetricResults {
     self.init(of: run.measures.all)
     for measure in measures where Self.isMeasured(measure, byLoadTest: run) {
       self[measure].value = Self.value(of: measure, inLoadTest: run)
-      self[measure].percentile = run.measures.percentileSamples[measure]
+      self[measure].percentile = run.measures.latency.percentileSamples[measure]
     }
     addLowerBounds(from: run.measures)
   }
@@ -87,7 +89,7 @@ extension MetricResults {
     for measure in measures {
       self[measure].lowerBound = simulated.lowerBound(of: measure).map(measure.value)
     }
-    for (measure, percentile) in simulated.duePercentiles {
+    for (measure, percentile) in simulated.latency.duePercentiles {
       let fallsOnUnansweredRequest: Bool = percentile.amount == .max
       guard fallsOnUnansweredRequest else { continue }
       var text: String = percentile.unansweredText

@@ -16,8 +16,8 @@ extension Sample {
       waiveIrrelevantChecks()
     }
     digest = run.digest
-    load.requests = run.measures.ok
-    load.writes = run.measures.acknowledgedWrites
+    load.requests = run.measures.requests.ok
+    load.writes = run.measures.requests.acknowledgedWrites
     load.events = run.events
   }
 
@@ -34,8 +34,8 @@ extension Sample {
     impact = FailureImpact(run)
     if impact.lostEveryNode { metrics.recordLossOfAllData() }
     // A failure can block all clients of a reduced load, which says nothing about the design's capacity.
-    if failure == nil { load.unservedShare = run.measures.unasked }
-    load.isStrained = run.measures.isStrained
+    if failure == nil { load.unservedShare = run.measures.requests.unservedShare }
+    load.isStrained = run.measures.requests.isStrained
     load.races = Races(run)
     load.hasSQL = run.sql != nil
     // Only `Races` needs the clients' regions, and dropping them saves memory.

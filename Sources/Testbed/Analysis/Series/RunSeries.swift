@@ -60,13 +60,13 @@ package struct RunSeries: Sendable {
     timeouts = grid.counts(
       rows.filter { history.completions[$0] == .info }.map { history.calls[$0] })
     lostWrites =
-      measures.unknownLosses == nil
-      ? grid.counts(measures.losses.map { recording.clients.history.returns[$0.row] }) : nil
+      measures.data.unknownLosses == nil
+      ? grid.counts(measures.data.losses.map { recording.clients.history.returns[$0.row] }) : nil
 
     let router = scenario.traffic?.clientsMove == true ? recording.router : nil
     let paths = router.map { ClientPaths($0, until: end) }
     availability = (0..<grid.count).map {
-      measures.service?.availability(within: grid.range(of: $0)) ?? 1
+      measures.service.time.availability(within: grid.range(of: $0))
     }
     clients =
       scenario.homes != nil && paths == nil

@@ -72,7 +72,7 @@ extension FixSearch {
 
 extension Run {
   /// The cost of simulating the run, in a unit that does not depend on the machine.
-  fileprivate var work: Int { simulationWork(events: events, bytes: measures.bytes) }
+  fileprivate var work: Int { simulationWork(events: events, bytes: measures.network.bytes) }
 
   fileprivate func fixesLosses(of lossyRun: Run) -> Bool {
     let losesNothing: Bool = measures.amount(of: .lostAcknowledgedWrites) == 0
@@ -80,17 +80,19 @@ extension Run {
       $0.outcome == .holds
     }
     // A design that serves few requests has few writes to lose, so it must retain half of the availability.
-    let isStillAvailable: Bool = measures.availability * 2 >= lossyRun.measures.availability
+    let isStillAvailable: Bool =
+      measures.service.availability * 2 >= lossyRun.measures.service.availability
     return isBugFree && losesNothing && promisesHold && isStillAvailable
   }
 
-  /// Compares by availability, and then by the p99 latency of writes. An unknown latency counts as infinite, which is `.max`.
+  /// Compares by availability, and then by the p99 latency of writes. An unknown latency counts as infinite.
   fileprivate func servesBetter(than other: Run) -> Bool {
-    guard measures.availability == other.measures.availability else {
-      return measures.availability > other.measures.availability
+    guard measures.service.availability == other.measures.service.availability else {
+      return measures.service.availability > other.measures.service.availability
     }
     guard let latency = measures.amount(of: .writeP99) else { return false }
-    guard let otherLatency = other.measures.amount(of: .writeP99) else { return latency < .max }
+    let infinite: Int64 = .max
+    guard let otherLatency = other.measures.amount(of: .writeP99) else { return latency < infinite }
     return latency < otherLatency
   }
 }

@@ -71,9 +71,9 @@ package struct RunRecord: Sendable {
     self.drawn = drawn.joined(separator: "\n")
     variant = run.variant ?? ""
     (seed, runSeed, digest, complaints) = (run.seed, run.seed, run.digest, run.complaints)
-    operations = run.measures.ok + run.measures.fail + run.measures.info
+    operations = run.measures.requests.ok + run.measures.requests.fail + run.measures.requests.info
     unjudged = run.unjudged.map(\.rawValue).joined(separator: ", ")
-    isOverloaded = Measures.isOverloaded(run.measures.unasked)
+    isOverloaded = Measures.isOverloaded(run.measures.requests.unservedShare)
     figures = zip(ResultsSchema.metricColumns, Measure.standard).map {
       ($0, keeps($1) ? run.value(of: $1) : nil)
     }

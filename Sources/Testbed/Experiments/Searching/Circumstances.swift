@@ -25,7 +25,7 @@ struct Circumstances: Sendable {
     wasPromised = try Self.isPromised(check, in: run, scenario)
     keptAssumptions = !run.brokeAssumptions
     quiesced = run.unfinished.isEmpty
-    served = signature.kind != .check && run.measures.ok > 0
+    served = signature.kind != .check && run.measures.requests.ok > 0
     let found: Check? = run.checks.first { $0.name == signature.check }
     healed = found?.verdict.reading?.course == .healed
     wasUnmetAtStart = found?.verdict.reading?.course == .unmetAtStart
@@ -38,7 +38,7 @@ struct Circumstances: Sendable {
   /// Returns whether a run that shows the anomaly meets the conditions too.
   func hold(in run: Run, _ scenario: Scenario) throws -> Bool {
     if keptAssumptions, run.brokeAssumptions { return false }
-    if served, run.measures.ok == 0 { return false }
+    if served, run.measures.requests.ok == 0 { return false }
     if quiesced, !run.unfinished.isEmpty { return false }
     let course: Reading.Course? = run.checks.first { $0.name == check }?.verdict.reading?.course
     if !healed, course == .healed { return false }

@@ -263,7 +263,7 @@ extension DesignScore {
     for finding in entry.findings {
       requirements.add(RequirementResult(finding).limit, seed: finding.seed)
     }
-    guard entry.verdict > worst else { return }
+    guard entry.verdict > overallVerdict else { return }
     let reason: String =
       entry.flaws.first.map { "it \($0)" } ?? entry.gaps.first
       ?? "a run of its failure matrix \(entry.verdict == .violated ? "failed" : "was inconclusive")"

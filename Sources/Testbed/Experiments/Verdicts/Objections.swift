@@ -79,7 +79,7 @@ extension DesignScore {
         ))
     }
     if enforcedNothing { doubts.append(("nothing was promised or expected to hold", firstSeed)) }
-    if doubts.isEmpty, outcome == .unknown, checks.allSatisfy({ $0.outcome == .holds }) {
+    if doubts.isEmpty, checksVerdict == .unknown, checks.allSatisfy({ $0.outcome == .holds }) {
       doubts.append(("a run was inconclusive", firstSeed))
     }
     return doubts.map {

@@ -32,7 +32,7 @@ package enum CapacityReport {
   /// Nothing where there are neither.
   static func lines(_ run: Run) -> [String] {
     let measures = run.measures
-    var lines = measures.retries.map { [text($0)] } ?? []
+    var lines = measures.requests.retries.map { [text($0)] } ?? []
     if let capacity = measures.capacity {
       let name = capacity.regions.map(\.region.count).max() ?? 0
       lines += capacity.regions.flatMap { tier($0, name) }
@@ -41,7 +41,7 @@ package enum CapacityReport {
     }
     guard !lines.isEmpty else { return [] }
     lines.insert(
-      "  at the end    \(percentText(measures.finalAvailability)) available in the last quarter of the load",
+      "  at the end    \(percentText(measures.service.finalAvailability)) available in the last quarter of the load",
       at: 0)
     return lines + [""]
   }

@@ -30,7 +30,7 @@ struct OperationsChart {
     self.init(
       run.history, from: run.start.nanoseconds, to: run.loadEnded.nanoseconds,
       regions: run.topology.regions,
-      marked: run.measures.losses.map(\.row), "lost write")
+      marked: run.measures.data.losses.map(\.row), "lost write")
     faults = run.faults.enumerated().map {
       (($1.at - .zero).seconds, ($1.until - .zero).seconds, run.description(ofFault: $0))
     }

@@ -28,7 +28,7 @@ struct RunTables {
 
   var percentiles: Markup {
     let rows = runs.flatMap { run in
-      run.measures.latencies.map { name, latency -> [String] in
+      run.measures.latency.byFunction.map { name, latency -> [String] in
         let service = latency.service
         let times = [service.p50, service.p95, service.p99, service.max, latency.response.p99]
         return [run.designName, name, grouped(service.count)] + times.map(milliseconds)
@@ -138,11 +138,11 @@ struct RunTables {
       return ["\(measure.name)", .unbroken(value), "\(measure.definition)"]
     }
     return .paragraph(
-      "Operations: \(grouped(measures.ok)) succeeded, \(grouped(measures.fail)) failed, "
-        + "\(grouped(measures.info)) had an unknown outcome, "
-        + "\(grouped(measures.neverBegun)) never started. "
-        + "Network: \(grouped(measures.messages)) messages, \(grouped(measures.dropped)) dropped, "
-        + "\(grouped(measures.bytesBetweenRegions / 1_000)) kB between regions.")
+      "Operations: \(grouped(measures.requests.ok)) succeeded, \(grouped(measures.requests.fail)) failed, "
+        + "\(grouped(measures.requests.info)) had an unknown outcome, "
+        + "\(grouped(measures.requests.neverBegun)) never started. "
+        + "Network: \(grouped(measures.network.messages)) messages, \(grouped(measures.network.dropped)) dropped, "
+        + "\(grouped(measures.network.bytesBetweenRegions / 1_000)) kB between regions.")
       + .table(["metric", "value", "definition"], rows: rows)
   }
 }

@@ -91,7 +91,7 @@ struct RuleLane {
     let shown: [Int] =
       verdict?.anomalies.first.map { Counterexample(check: check, anomaly: $0).rows } ?? []
     let lost: [Int] =
-      check == Guarantee.noLostWrites.rawValue ? run.measures.losses.prefix(1).map(\.row) : []
+      check == Guarantee.noLostWrites.rawValue ? run.measures.data.losses.prefix(1).map(\.row) : []
     calls = Array((shown.isEmpty ? lost : shown).prefix(Self.mostCalls))
     // The first of a verdict's moments is the last tick before its violation.
     onset = verdict?.moments.first.map { Instant(nanoseconds: $0 + 1) }

@@ -73,15 +73,15 @@ struct DesignChapter {
 
   /// The cause of lost service that no fault explains. The scorecard has its amount.
   private var overload: String {
-    guard Measures.isOverloaded(run.measures.unasked) else { return "" }
+    guard Measures.isOverloaded(run.measures.requests.unservedShare) else { return "" }
     let cause: String =
-      run.measures.isStrained
+      run.measures.requests.isStrained
       ? "Overloaded: requests found no free client or got no response."
       : "Requests got no response without a fault, while the servers were idle."
     let advice =
       if run.measures["lock-waits"] ?? 0 > 0 {
         "Statements waited for locks, which can be the cause."
-      } else if run.measures.isStrained { "Add capacity, or lower the rate." } else {
+      } else if run.measures.requests.isStrained { "Add capacity, or lower the rate." } else {
         "Check the strategy's options and workload.timeout."
       }
     return "\(cause) Latency excludes them. \(advice)"

@@ -15,11 +15,11 @@ enum FiguresReport {
     if let assumption = run.evidence.sessionAssumption {
       lines.append("  session reads \(assumption)")
     }
-    if measures.staleness.judged > 0 {
-      let age = measures.staleness.age
+    if measures.data.staleness.judged > 0 {
+      let age = measures.data.staleness.age
       lines.append(
-        "  staleness     \(grouped(measures.staleness.stale)) of "
-          + "\(grouped(measures.staleness.judged)) reads stale; p99 "
+        "  staleness     \(grouped(measures.data.staleness.stale)) of "
+          + "\(grouped(measures.data.staleness.judged)) reads stale; p99 "
           + "\(timeText(Double(age.p99) / 1e9)), worst \(timeText(Double(age.worst) / 1e9))")
     }
     if let lag = run.value(of: .replicationLag) {
@@ -28,8 +28,8 @@ enum FiguresReport {
     lines += losses(run) + recovery(measures)
     if run.isSimulated {
       lines.append(
-        "  network       \(grouped(measures.messages)) messages, \(grouped(measures.dropped)) "
-          + "dropped, \(grouped(measures.bytesBetweenRegions / 1_000)) kB between regions")
+        "  network       \(grouped(measures.network.messages)) messages, \(grouped(measures.network.dropped)) "
+          + "dropped, \(grouped(measures.network.bytesBetweenRegions / 1_000)) kB between regions")
     }
     for (measure, amount) in measures.added {
       lines.append(
@@ -42,23 +42,24 @@ enum FiguresReport {
   private static func throughput(_ measures: Measures, isSimulated: Bool) -> [String] {
     let places = measures.places.map { "\($0.name) \(percentText($0.availability))" }
     return [
-      "  throughput    \(fixed(measures.operationsPerSecond, 1)) operations/s"
+      "  throughput    \(fixed(measures.requests.perSecond, 1)) operations/s"
         + (isSimulated ? " simulated; " : "; ")
-        + "ok \(grouped(measures.ok)), fail \(grouped(measures.fail)), "
-        + "unknown \(grouped(measures.info))"
-        + (measures.neverBegun > 0
-          ? "; \(grouped(measures.neverBegun)) arrivals never started: all clients busy" : ""),
-      "  availability  \(percentText(measures.availability)) of the time ("
+        + "ok \(grouped(measures.requests.ok)), fail \(grouped(measures.requests.fail)), "
+        + "unknown \(grouped(measures.requests.info))"
+        + (measures.requests.neverBegun > 0
+          ? "; \(grouped(measures.requests.neverBegun)) arrivals never started: all clients busy"
+          : ""),
+      "  availability  \(percentText(measures.service.availability)) of the time ("
         + places.joined(separator: ", ")
-        + "); \(percentText(measures.servedRequests)) of requests served",
+        + "); \(percentText(measures.requests.servedShare)) of requests served",
     ]
   }
 
   private static func latency(_ measures: Measures) -> [String] {
-    var lines = measures.latencies.map { name, latency in
+    var lines = measures.latency.byFunction.map { name, latency in
       "  service time  \(padded(name, 8)) \(percentiles(latency.service))"
     }
-    if let overall = measures.overall, overall.isQueueing {
+    if let overall = measures.latency.overall, overall.isQueueing {
       // In a fault clients that wait for an answer hold up others' work; before it they are too few.
       let areFew = measures.phases.first { $0.phase == .before }?.latency?.isQueueing == true
       lines.append(
@@ -90,14 +91,16 @@ enum FiguresReport {
 
   private static func losses(_ run: Run) -> [String] {
     let measures = run.measures
-    let rpo = measures.losses.isEmpty ? "" : " (RPO \(timeText(measures.recovery.rpoSeconds)))"
+    let rpo = measures.data.losses.isEmpty ? "" : " (RPO \(timeText(measures.data.rpoSeconds)))"
     return [
       "  lost writes   "
-        + (measures.unknownLosses.map { "unknown: \($0)" }
+        + (measures.data.unknownLosses.map { "unknown: \($0)" }
           ?? "\(grouped(measures.lostAcknowledgedWrites)) acknowledged writes lost\(rpo)")
-        + (measures.discardedWrites.flatMap { $0 > 0 ? "; \(grouped($0)) discarded" : nil } ?? "")
+        + (measures.data.discardedWrites.flatMap { $0 > 0 ? "; \(grouped($0)) discarded" : nil }
+          ?? "")
         + (measures.conflicts.map { "; \(grouped($0)) conflicts" } ?? "")
-        + (measures.refusedReads > 0 ? "; \(grouped(measures.refusedReads)) reads refused" : "")
+        + (measures.requests.refusedReads > 0
+          ? "; \(grouped(measures.requests.refusedReads)) reads refused" : "")
     ]
   }
 
@@ -105,7 +108,7 @@ enum FiguresReport {
     guard let times = measures.recovery.times else {
       let isAsked = measures.phases.contains { $0.phase != .before }
       return isAsked
-        ? ["  recovery      unknown: \(measures.unknownRecovery ?? "")"] : []
+        ? ["  recovery      unknown: \(measures.recovery.unknownReason ?? "")"] : []
     }
     guard times.clients > 0 else {
       return ["  recovery      RTO 0 s: no fault blocked writes"]

@@ -88,20 +88,22 @@ package enum JSONReport {
   }
 
   private static func metrics(_ json: JSONFields<Run>) {
-    json.object("operations", \.measures) { json in
+    json.object("operations", \.measures.requests) { json in
       json("ok") { $0.ok }
       json("fail") { $0.fail }
       json("info") { $0.info }
       json("neverBegun") { $0.neverBegun }
     }
     json.object("throughput", \.self) { json in
-      json("wallOperationsPerSecond") { Double($0.measures.ok) / max(1e-9, $0.wallSeconds) }
+      json("wallOperationsPerSecond") {
+        Double($0.measures.requests.ok) / max(1e-9, $0.wallSeconds)
+      }
     }
     json("latency", "Service time, by function.") {
-      JSONMap($0.measures.latencies.map { ($0.name, $0.latency.service) })
+      JSONMap($0.measures.latency.byFunction.map { ($0.name, $0.latency.service) })
     }
     json("responseTime", "Response time including queueing, by function.") {
-      JSONMap($0.measures.latencies.map { ($0.name, $0.latency.response) })
+      JSONMap($0.measures.latency.byFunction.map { ($0.name, $0.latency.response) })
     }
     json(
       "figures",
@@ -118,17 +120,17 @@ package enum JSONReport {
     }
     json.list("phases", \.measures.phases, fields: phase)
     json.optional(
-      "staleness", { $0.measures.staleness.judged > 0 ? $0.measures.staleness : nil },
+      "staleness", { $0.measures.data.staleness.judged > 0 ? $0.measures.data.staleness : nil },
       fields: staleness)
     json("counts", "The strategy's counters. Null for a counter that it does not have.") {
-      JSONMap($0.measures.tallies)
+      JSONMap($0.measures.database.tallies)
     }
     json.object("recovery", \.self) { json in
       json("clients") { $0.measures.recovery.times }
       json("slowestPlace") { $0.measures.recovery.slowestPlace }
-      json("rpoOperations") { $0.tellsLostWrites ? $0.measures.recovery.rpoOperations : nil }
+      json("rpoOperations") { $0.tellsLostWrites ? $0.measures.lostAcknowledgedWrites : nil }
     }
-    json.object("network", \.measures) { json in
+    json.object("network", \.measures.network) { json in
       json("messages") { $0.messages }
       json("dropped") { $0.dropped }
       json("bytes") { $0.bytes }
@@ -139,7 +141,8 @@ package enum JSONReport {
   private static func unknownMetrics(of run: Run) -> [(name: String, reason: String)] {
     let metrics: [Measure] =
       [.rto, .rpo, .rpoExposure, .lostAcknowledgedWrites, .discardedWrites]
-      + (run.measures.unknownStaleness == nil ? [] : [.staleness, .versionStaleness, .staleReads])
+      + (run.measures.data.unknownStaleness == nil
+        ? [] : [.staleness, .versionStaleness, .staleReads])
     return metrics.compactMap { measure in
       run.measures.unknownReason(of: measure).map { (measure.name, $0) }
     }
@@ -150,7 +153,7 @@ package enum JSONReport {
     json("traffic") { $0.measures.traffic }
     json.optional("runbook", \.measures.runbook) { RunbookReport.declare($0, of: json) }
     json("capacity") { $0.measures.capacity }
-    json("retries") { $0.measures.retries }
+    json("retries") { $0.measures.requests.retries }
     json.list("faults", \.faults) { json in
       json("kind") { $0.kind }
       json("text") { $0.text }
@@ -168,7 +171,7 @@ package enum JSONReport {
       role("at") { $0.at - json.subject.start }
       role("isPrimary") { $0.isPrimary }
     }
-    json.list("outages", \.measures.outages) { json in
+    json.list("outages", \.measures.recovery.outages) { json in
       json("region") { $0.region }
       json("at") { $0.from }
       json("until") { $0.until }

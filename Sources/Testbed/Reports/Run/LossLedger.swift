@@ -11,7 +11,7 @@ package enum LossLedger {
     func seconds(_ at: Int64) -> String {
       fixed(Duration(nanoseconds: at - run.start.nanoseconds).seconds, 6)
     }
-    let rows = run.measures.losses.map { loss -> [String] in
+    let rows = run.measures.data.losses.map { loss -> [String] in
       let row = loss.row
       return [
         String(row), String(history.processes[row]), history.regionName(of: row) ?? "",

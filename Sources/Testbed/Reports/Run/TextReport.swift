@@ -53,7 +53,8 @@ package struct TextReport {
 
   private func heading(_ run: Run) -> String {
     let variant = run.variant.map { " / \($0)" } ?? ""
-    let operations = run.measures.ok + run.measures.fail + run.measures.info
+    let operations =
+      run.measures.requests.ok + run.measures.requests.fail + run.measures.requests.info
     return style.bold("\(run.scenario)\(variant)")
       + "  strategy \(run.strategy), seed \(run.seed)\n"
       + "  \(run.topology.count) regions (\(run.topology.regions.joined(separator: ", "))), "

@@ -136,7 +136,7 @@ struct Timeline {
 
   /// The stops and the copies of replication links.
   private static func links(_ run: Run) -> [Event] {
-    (run.measures.linkLog?.events ?? []).map { event in
+    (run.measures.database.linkLog?.events ?? []).map { event in
       let link: String = event.link.text(in: run.topology)
       let text: String =
         switch event.kind {
@@ -161,7 +161,7 @@ struct Timeline {
     _ change: RoleChange, _ headline: String, besides others: [Region.ID], _ run: Run,
     wasSplit: Bool
   ) -> [String] {
-    let lost = run.measures.losses.filter {
+    let lost = run.measures.data.losses.filter {
       $0.takeover?.region == change.region && $0.takeover?.at == change.at
     }
     let before = lost.count { run.history.returns[$0.row] <= change.at.nanoseconds }
@@ -190,7 +190,9 @@ struct Timeline {
 
   private static func losses(_ run: Run) -> [Event] {
     let history = run.history
-    let rows = run.measures.losses.map(\.row).sorted { history.returns[$0] < history.returns[$1] }
+    let rows = run.measures.data.losses.map(\.row).sorted {
+      history.returns[$0] < history.returns[$1]
+    }
     guard let first = rows.first, let last = rows.last else { return [] }
     func event(_ row: Int, _ which: String) -> Event {
       let place = history.regionName(of: row).map { " in \($0)" } ?? ""

@@ -61,7 +61,7 @@ package struct RunbookSurvey: Sendable {
     evidence.append((run.seed, run.digest))
     triggered += record.log.isTriggered ? 1 : 0
     lost.append(run.knownLostWrites)
-    let again = run.measures.tallies.first { $0.name == Tally.reapplied.name }
+    let again = run.measures.database.tallies.first { $0.name == Tally.reapplied.name }
     reapplied.append(again?.count ?? 0)
     for (number, step) in record.steps.enumerated() {
       rows[number].add(step.log, seed: run.seed)

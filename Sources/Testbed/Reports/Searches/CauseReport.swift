@@ -116,7 +116,7 @@ extension Cause {
 
   /// The first promotion that lost writes, if the violation is about lost writes.
   private var lossClause: String {
-    let takeovers = run.measures.losses.compactMap(\.takeover)
+    let takeovers = run.measures.data.losses.compactMap(\.takeover)
     guard signature.check == Guarantee.noLostWrites.rawValue,
       let first = takeovers.min(by: { $0.at < $1.at }), first.at < run.loadEnded
     else { return "" }

@@ -133,8 +133,9 @@ package struct SweepReport {
     else { return }
     groups[place].score.add(findings)
     groups[place].unjudged = TextReport.unjudged(run)
-    groups[place].operations += run.measures.ok + run.measures.fail + run.measures.info
-    if Measures.isOverloaded(run.measures.unasked) { groups[place].overloaded += 1 }
+    groups[place].operations +=
+      run.measures.requests.ok + run.measures.requests.fail + run.measures.requests.info
+    if Measures.isOverloaded(run.measures.requests.unservedShare) { groups[place].overloaded += 1 }
     groups[place].runbook.add(run)
     if keepsSamples {
       var sample = Sample(measured: run)
