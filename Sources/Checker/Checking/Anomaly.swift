@@ -12,7 +12,7 @@ public struct Anomaly: Sendable {
   /// Why they contradict each other; the last one is the conclusion.
   package let reasons: [Reason]
   /// Whether the proof needs more of the history than `operations` contains.
-  public internal(set) var isPartial = false
+  package internal(set) var isPartial = false
   /// Whether the reasons introduce the operations themselves, so that `explanation` does not list them.
   package var isSelfContained = false
   /// For SQL transactions that overlapped, a table of their statements: the headings, and then the time and a cell for each.
@@ -21,13 +21,13 @@ public struct Anomaly: Sendable {
   private let rowsInReasons: [Int]
 
   /// A dependency that orders one operation before another.
-  public struct Link: Sendable, Equatable {
+  package struct Link: Sendable, Equatable {
     /// The history index of the earlier operation.
-    public let before: Int
+    package let before: Int
     /// The history index of the later operation.
-    public let after: Int
+    package let after: Int
     /// The kind of dependency: ww, wr, rw, process, realtime or commit order.
-    public let reason: String
+    package let reason: String
   }
 
   /// An anomaly whose operations are told in the order that is given.
@@ -84,7 +84,7 @@ public struct Anomaly: Sendable {
 
   /// The edges of the dependency cycle, if the proof has one. For a proof by cases over version orders, these are the
   /// edges that are certain.
-  public var links: [Link] {
+  package var links: [Link] {
     var links: [Link] = []
     for case .cycle(let steps) in reasons { links += steps.compactMap(link) }
     for case .cycleIf(_, let steps) in reasons {

@@ -9,10 +9,10 @@ public struct Budget: Sendable {
   /// The maximum number of search steps. Checkers that need no search ignore it.
   public var steps: Int
   /// The maximum memory of a search in bytes, by the search's own estimate.
-  public var bytes: Int
+  package var bytes: Int
   /// A closure that a search calls periodically, and that returns true to stop it. It can make verdicts depend on the
   /// machine.
-  public var deadline: (@Sendable () -> Bool)?
+  package var deadline: (@Sendable () -> Bool)?
   /// Whether to check that each counterexample is a violation by itself. A sweep stores none, and does not.
   package var triesWitnesses = true
   /// How many ways to match reads with writes of the same value one search may try.

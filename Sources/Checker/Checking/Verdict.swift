@@ -92,7 +92,7 @@ public struct Verdict: Sendable {
   /// The first anomalies, at most `keptAnomalies`.
   public var anomalies: [Anomaly]
   /// The total number of anomalies, including those that were not retained.
-  public var anomalyCount: Int
+  package var anomalyCount: Int
   /// A one-line summary of the result.
   public var explanation: String { didSet { detail = explanation } }
   /// The explanation without its opening, which names the first anomaly or says that nothing was checked.

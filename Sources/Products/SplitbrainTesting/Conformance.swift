@@ -16,9 +16,9 @@ public struct Conformance: Sendable {
   /// The `strategy` of a scenario: `{kind: raft, reads: log}`. Its regions are called r0, r1 and so on.
   package let options: String
   /// The workloads to run. Options may follow a name, as in `register, mix: {cas: 1}`.
-  public let workloads: [String]
+  package let workloads: [String]
   /// The number of regions that the strategy needs; nil if any number works.
-  public let regions: Int?
+  package let regions: Int?
   private let catalog: Catalog
   private let faults: [FaultDraw]
 

@@ -10,7 +10,7 @@ import Support
 /// The result of checking one guarantee, invariant or metric in a run.
 public struct Check: Sendable {
   /// The reason why the check ran.
-  public enum Basis: String, Sendable {
+  package enum Basis: String, Sendable {
     /// The strategy promises the guarantee with its current options.
     case promised
     /// The scenario states the expected result.
@@ -19,7 +19,7 @@ public struct Check: Sendable {
     case observed
   }
   /// The kind of property that is checked.
-  public enum Subject: String, Sendable {
+  package enum Subject: String, Sendable {
     /// A consistency guarantee or a SQL invariant.
     case guarantee
     /// A limit on a metric, or the steps of a runbook.
@@ -30,11 +30,11 @@ public struct Check: Sendable {
   /// The name of the guarantee, invariant or metric.
   public let name: String
   /// The kind of property that is checked.
-  public let subject: Subject
+  package let subject: Subject
   /// The reason why the check ran.
-  public let basis: Basis
+  package let basis: Basis
   /// The expected result, such as "holds", "violated" or "< 30s"; empty if nothing is expected or promised.
-  public let expectation: String
+  package let expectation: String
   /// The actual result, with its counterexamples. A rule is also violated if it healed, or if a search found a conflict.
   public let verdict: Verdict
   /// Whether the result matches the expectation. An expected violation that occurs gives `holds`.
@@ -93,7 +93,7 @@ public struct Run: Sendable {
   /// Discarded changes, stopped links and the outcomes of transactions; nil unless the workload is SQL.
   package let sql: (any SQLFindings)?
   /// The injected faults and their effects.
-  public let faults: [FaultReport]
+  package let faults: [FaultReport]
   /// The time of the first operation. Times in `history` and `roles` count from boot, and reports count from this
   /// instant.
   package let start: Instant
@@ -114,7 +114,7 @@ public struct Run: Sendable {
   /// The wall time of the checks, in seconds.
   package let checkSeconds: Double
   /// Why the run did not quiesce within its bound; empty if it did.
-  public let unfinished: [String]
+  package let unfinished: [String]
   /// Internal errors of Splitbrain during the run. If there are any, the verdicts are unreliable.
   package let defects: [String]
   /// Bugs in the strategy's own code. If there are any, the verdicts do not describe the intended design.
@@ -160,7 +160,7 @@ public struct Run: Sendable {
   package var designName: String { variant ?? strategy }
 
   /// Whether the number of lost writes is known.
-  package var tellsLostWrites: Bool { measures.unknownLosses == nil }
+  package var tellsLostWrites: Bool { measures.data.unknownLosses == nil }
 
   /// A metric as the run measured it. Without faults there is no RPO.
   package func value(of measure: Measure) -> Double? {

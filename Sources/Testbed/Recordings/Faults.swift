@@ -3,19 +3,19 @@
 import Simulation
 
 /// The timing and the effect of one fault in a run.
-public struct FaultReport: Sendable {
+package struct FaultReport: Sendable {
   /// The name of the fault's kind, such as `partition`.
-  public let kind: String
+  package let kind: String
   /// The fault's entry in the scenario.
-  public let text: String
+  package let text: String
   /// The start of the first occurrence, relative to the run's first operation.
-  public let at: Instant
+  package let at: Instant
   /// The end of the last occurrence, relative to the run's first operation.
-  public let until: Instant
+  package let until: Instant
   /// The number of times that the fault occurred.
-  public let occurrences: Int
+  package let occurrences: Int
   /// The number of effects, such as dropped or delayed packets, interrupted requests or skewed clock readings.
-  public let effect: Int
+  package let effect: Int
   /// Whether the operator's delay lasted beyond the end of the load. Such a fault is not reported as having had no
   /// effect.
   package let isLate: Bool

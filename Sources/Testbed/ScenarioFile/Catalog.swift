@@ -13,23 +13,23 @@ import Workloads
 /// `SplitbrainCommand.main(catalog:)`.
 public struct Catalog: Sendable {
   /// The strategies that `strategy: {kind: ...}` can name.
-  public let strategies: [any Strategy.Type]
+  package let strategies: [any Strategy.Type]
   /// The workloads that `workload: {kind: ...}` can name.
-  public let workloads: [any Workload.Type]
+  package let workloads: [any Workload.Type]
   /// The kinds of fault that `faults:` can name.
-  public let faults: [any Fault.Type]
+  package let faults: [any Fault.Type]
   /// The custom checkers. Each name is a guarantee, which is checked with any workload if the scenario expects it or
   /// the strategy promises it.
-  public let checkers: [any Checker.Type]
+  package let checkers: [any Checker.Type]
   /// The guarantees that `expect:` can name. Built-in guarantees come first, and then those of
   /// `checkers`.
   package let guarantees: [Guarantee]
   /// The guarantees that only `checkers` check, on any workload.
   package let ownGuarantees: [Guarantee]
   /// The metrics for expectations, requirements and reports. Built-in metrics come first.
-  public package(set) var figures: [Measure]
+  package var figures: [Measure]
   /// The custom history formats for `check --input`.
-  public package(set) var readers: [any HistoryReader.Type] = []
+  package var readers: [any HistoryReader.Type] = []
   /// The types behind `reports`. Their protocol belongs to Analysis, which depends on this module.
   package var reportTypes: [Any.Type] = []
   /// The closures that `code:` can name.

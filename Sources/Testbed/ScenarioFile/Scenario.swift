@@ -47,7 +47,7 @@ public struct Scenario: Sendable {
   /// The length of the load phase, during which faults are injected.
   public package(set) var duration: Duration
   /// How long the run waits without progress for the regions to quiesce, after the faults have healed.
-  public internal(set) var settle: Duration
+  package internal(set) var settle: Duration
   /// Take some out and the others do just what they did.
   package var faults: [FaultPlan]
   /// Whether a swarm drew `faults`.
@@ -81,7 +81,7 @@ public struct Scenario: Sendable {
   /// False for a counterexample, whose `yaml` the command line must be able to run.
   package var savesClosureRules: Bool = true
   /// The catalog from which the scenario's parts and checkers come.
-  public internal(set) var catalog: Catalog
+  package internal(set) var catalog: Catalog
   /// The settings from which the scenario was decoded, including overrides.
   package internal(set) var source: Setting
   /// The file's bytes, as they were read.

@@ -49,7 +49,7 @@ public struct Schema: Sendable {
     /// The view's name in SQL.
     public let name: String
     /// The SELECT statement that defines the view.
-    public let select: String
+    package let select: String
     public init(_ name: String, _ select: String) {
       self.name = name
       self.select = select

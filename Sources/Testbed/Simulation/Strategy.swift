@@ -67,7 +67,7 @@ public protocol Strategy: Sendable {
 /// Promises that hold only while the error of every wall clock is within a bound.
 public struct ClockAssumption: Sendable {
   /// The maximum difference between a clock reading and the true time.
-  public let bound: Duration
+  package let bound: Duration
   /// The guarantees that are not promised if a clock exceeds the bound.
   public let guarantees: Set<Guarantee>
 
@@ -80,9 +80,9 @@ public struct ClockAssumption: Sendable {
 /// The staleness bound that a strategy promises for reads.
 public struct StalenessLimit: Sendable, Hashable {
   /// The maximum time since the value that a read returns was overwritten.
-  public let age: Duration
+  package let age: Duration
   /// The maximum number of newer writes that a read may miss.
-  public let versions: Int
+  package let versions: Int
 
   public init(age: Duration, versions: Int) {
     self.age = age

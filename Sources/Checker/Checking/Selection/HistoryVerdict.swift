@@ -6,15 +6,15 @@ import Histories
 /// The verdicts of several models on one history.
 public struct HistoryVerdict: Sendable {
   /// The workload as which the history was interpreted.
-  public let workload: HistoryWorkload
+  package let workload: HistoryWorkload
   /// One verdict for each requested model.
   public private(set) var verdicts: [Verdict]
   /// Which models are ruled out; nil if there is no lattice of models, or only one was judged.
   package let boundary: IsolationBoundary?
   /// A message about ordering information that the history lacks and some models need; nil if it lacks none.
-  public private(set) var missing: String?
+  package private(set) var missing: String?
   /// A description of the operations that were not checked; nil if there are none.
-  public private(set) var ignored: String?
+  package private(set) var ignored: String?
   /// Whether nothing is left to find that could rule out more.
   private let isComplete: Bool
 
@@ -26,7 +26,7 @@ public struct HistoryVerdict: Sendable {
 
   /// The name of the strongest checked model that holds; nil if none is known to hold. If several hold and none implies
   /// the others, their names are separated by commas.
-  public var strongest: String? {
+  package var strongest: String? {
     if let boundary {
       guard isComplete, isJudged else { return nil }
       return boundary.strongest.isEmpty ? nil : boundary.strongest.joined(separator: ",")

@@ -64,7 +64,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
   }
 
   /// The models that `--model auto` checks, strongest first.
-  public var models: [String] {
+  package var models: [String] {
     switch self {
     case .register, .casRegister:
       RegisterModel.all.map(\.name) + ["no-dirty-reads"]
@@ -134,7 +134,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
   }
 
   /// Returns the canonical name for a model's name or alias; nil if the model does not apply to this workload.
-  public func model(named name: String) -> String? {
+  package func model(named name: String) -> String? {
     let isolation = isTransactional ? IsolationModel.named(name)?.name : nil
     guard var model = isolation ?? Checkers.named(name)?.name else { return nil }
     if model == "linearizable" { model = linearizable }
@@ -147,7 +147,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
   }
 
   /// Returns the entries of `models` for which the history has enough ordering information, strongest first.
-  public func models(for history: History) -> [String] {
+  package func models(for history: History) -> [String] {
     models.filter { ModelGuide.named($0)?.needs.isSubset(of: history.evidence) ?? true }
   }
 

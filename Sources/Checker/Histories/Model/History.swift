@@ -168,9 +168,9 @@ public struct History: Sendable {
   /// The region to which each request was sent, as an index into `regionNames`.
   public internal(set) var regions: [UInt8] = []
   /// Whether each operation is a final read, made after the faults had healed and the regions had quiesced.
-  public internal(set) var finals: [Bool] = []
+  package internal(set) var finals: [Bool] = []
   /// The version of each operation, or `Version.initial` if it is unknown. The array is empty for a black-box history.
-  public internal(set) var versions: [Version] = []
+  package internal(set) var versions: [Version] = []
 
   /// Lists of all rows, one after another.
   @usableFromInline package internal(set) var pool: [ValueID] = []
@@ -182,7 +182,7 @@ public struct History: Sendable {
     _modify { yield &annotations[0].strings }
   }
   /// Names of keys that are not plain numbers; empty if all are.
-  public var keyNames: [String] {
+  package var keyNames: [String] {
     get { annotations[0].keyNames }
     _modify { yield &annotations[0].keyNames }
   }
@@ -202,18 +202,18 @@ public struct History: Sendable {
     _modify { yield &annotations[0].dictionary }
   }
   /// The names of the regions; empty if they are unknown.
-  public var regionNames: [String] {
+  package var regionNames: [String] {
     get { annotations[0].regionNames }
     _modify { yield &annotations[0].regionNames }
   }
   /// The number of ticks in a second, for `calls` and `returns`; 0 if the unit is unknown.
-  public var ticksPerSecond: Int64 = 0
+  package var ticksPerSecond: Int64 = 0
   /// Ticks for each unit of time in its file; 0 if the file has no timestamps.
   package var ticksPerUnit: Int64 = 0
   /// The tick from which people count, and history files.
   package var startsAt: Int64 = 0
   /// The kinds of ordering information that a history contains.
-  public var evidence = HistoryEvidence.all
+  package var evidence = HistoryEvidence.all
   /// For a history made from parts of another's rows: the row that each comes from; else empty.
   package var origins: [Int32] {
     get { annotations[0].origins }
@@ -255,7 +255,7 @@ public struct History: Sendable {
   public var count: Int { processes.count }
 
   /// Whether the true version order is known.
-  public var hasVersions: Bool { !versions.isEmpty }
+  package var hasVersions: Bool { !versions.isEmpty }
 
   /// The same history as clients saw it: without versions.
   package var blackBox: History {
@@ -320,7 +320,7 @@ public struct History: Sendable {
 
   /// Returns the expected value of a compare-and-set.
   @inlinable
-  public func expected(of row: Int) -> ValueID { ValueID(extras[row]) }
+  package func expected(of row: Int) -> ValueID { ValueID(extras[row]) }
 
   /// The account that the transfer in a row goes to.
   package func receiver(of row: Int) -> Key { Key(truncatingIfNeeded: extras[row]) }
@@ -329,7 +329,7 @@ public struct History: Sendable {
   package func stringNumber(of row: Int) -> Int { Int(values[row].code) }
 
   /// Returns the text of an operation with the shape `string`.
-  public func string(of row: Int) -> String { strings[stringNumber(of: row)] }
+  package func string(of row: Int) -> String { strings[stringNumber(of: row)] }
 
   /// Returns the steps of a transaction. The result is empty for other operations.
   @inlinable

@@ -3,20 +3,20 @@
 // What is missing is never made up: a model that needs it cannot be judged.
 
 /// The kinds of ordering information that a history contains.
-public struct HistoryEvidence: OptionSet, Sendable, Hashable {
-  public let rawValue: UInt8
+package struct HistoryEvidence: OptionSet, Sendable, Hashable {
+  package let rawValue: UInt8
 
-  public init(rawValue: UInt8) { self.rawValue = rawValue }
+  package init(rawValue: UInt8) { self.rawValue = rawValue }
 
   /// The real-time order of operations, from timestamps or from the order of events.
-  public static let realTime = HistoryEvidence(rawValue: 1)
+  package static let realTime = HistoryEvidence(rawValue: 1)
   /// The order of each process's operations.
-  public static let sessions = HistoryEvidence(rawValue: 2)
+  package static let sessions = HistoryEvidence(rawValue: 2)
   /// The invocations of operations, as well as their completions.
-  public static let invocations = HistoryEvidence(rawValue: 4)
+  package static let invocations = HistoryEvidence(rawValue: 4)
 
   /// All kinds of information, as in the history of a simulated run.
-  public static let all: HistoryEvidence = [.realTime, .sessions, .invocations]
+  package static let all: HistoryEvidence = [.realTime, .sessions, .invocations]
 
   /// What tells the order of operations.
   package static let orders: HistoryEvidence = [.realTime, .sessions]

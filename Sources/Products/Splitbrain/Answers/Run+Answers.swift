@@ -12,14 +12,11 @@ public struct Fix: Sendable {
   /// The scenario with the changes, and with the run's seed. Its `expect:` keeps the limits, and
   /// lacks the predictions of the harm that the fix ends.
   public let scenario: Scenario
-  /// Other fixes, which need a change in the application too: a home region for each key.
-  public let alternatives: [Fix]
 
   fileprivate init(_ remedy: Remedy, of design: Scenario, after run: Run) throws {
     var fixed: Scenario = try design.applying(remedy.overrides(after: run))
     fixed.seed = run.seed
     (changes, scenario) = (remedy.changes.texts, fixed)
-    alternatives = try remedy.alternatives.map { try Fix($0, of: design, after: run) }
   }
 }
 

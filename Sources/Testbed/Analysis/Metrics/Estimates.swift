@@ -61,7 +61,7 @@ public struct Spread: Sendable, Hashable {
   }
 
   /// Returns the nearest-rank quantile for a share from 0 to 1; nil if there are no values.
-  public func quantile(_ share: Double) -> Double? {
+  package func quantile(_ share: Double) -> Double? {
     guard !values.isEmpty else { return nil }
     let rank = Int((share * Double(values.count)).rounded(.up))
     return values[min(max(rank, 1), values.count) - 1]

@@ -12,13 +12,13 @@ public struct Finding: Sendable, Hashable {
   /// The evidence that the requirement is met; nil unless the verdict is `holds`.
   public let evidence: RequirementEvidence?
   /// The first seed that missed the requirement or left it unknown; nil if it is met, or if no single run is the cause.
-  public let seed: UInt64?
+  package let seed: UInt64?
   /// The failure in the run of `seed`; nil for the scenario's own faults and for normal operation.
-  public var failure: FailureMode? { cell?.failure }
+  package var failure: FailureMode? { cell?.failure }
   /// The reason why the verdict is unknown, if it is.
-  public let obstacle: String?
+  package let obstacle: String?
   /// The metric's worst value over the runs; nil if it was not measured.
-  public let worst: Double?
+  package let worst: Double?
   /// The strictest limit that these runs meet with evidence, in the metric's unit; nil if no limit
   /// passes, or if the requirement is not a limit.
   package private(set) var passingLimit: Double?

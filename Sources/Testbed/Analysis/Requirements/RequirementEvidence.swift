@@ -24,7 +24,7 @@ public struct RequirementEvidence: Sendable, Hashable {
   /// The number of opportunities that the runs had to miss the requirement; nil unless the level is `observed` or `assumed`.
   package let chances: Int?
   /// The values that the result rests on, and that the vendor does not state.
-  public private(set) var assumptions: [String] = []
+  package private(set) var assumptions: [String] = []
   /// The name of one chance, such as "failure" or "request".
   package let unit: String
   /// The vendor's statements that it rests on.

@@ -15,15 +15,15 @@ public struct MaxRate: Sendable {
   /// The highest rate in one state of the design.
   public struct Estimate: Sendable {
     /// The region that has failed permanently; nil with all regions.
-    public let lostRegion: String?
+    package let lostRegion: String?
     /// Requests per second, to within 5 %. It is 0 if the design sustains no load, and nil if the rate is unknown.
     public internal(set) var perSecond: Double?
     /// Set if `perSecond` is too high to simulate, and is an estimate from the busiest resource. It is then the highest rate that a run confirmed.
-    public internal(set) var confirmedPerSecond: Double?
+    package internal(set) var confirmedPerSecond: Double?
     /// Whether the design may sustain more, for example because the simulator's limits stopped the search.
     public internal(set) var isLowerBound = false
     /// The requirement that fails at the next higher rate, or the reason why there is no rate.
-    public internal(set) var reason: String
+    package internal(set) var reason: String
     /// The share of the clients that are lost with the region. The other clients send the whole rate.
     package let lostClients: Double
     /// All runs of the search, in order.
@@ -97,7 +97,7 @@ public struct MaxRate: Sendable {
   /// The highest rate while no region has failed.
   public let allRegions: Estimate
   /// The highest rate after the failover, for the permanent loss of each region.
-  public let afterLoss: [Estimate]
+  package let afterLoss: [Estimate]
   /// Empty unless the search draws a curve.
   package let byRegionCount: [RegionScaling]
   /// Nil unless the workload is SQL.

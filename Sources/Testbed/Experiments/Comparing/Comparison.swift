@@ -15,7 +15,7 @@ public struct Comparison: Sendable {
   /// The designs, in the order in which they were given.
   public private(set) var candidates: [Candidate]
   /// The seeds with which each design runs.
-  public let seeds: [UInt64]
+  package let seeds: [UInt64]
   /// The metrics of the designs' catalog, and the latencies of client locations that have a limit.
   package var measures: [Measure] {
     (candidates.first?.scenario.catalog.figures ?? [])

@@ -185,9 +185,9 @@ public struct CellResult: Sendable {
   /// Violated if a run rules the design out, and unknown if a requirement could not be checked or the cell was not simulated.
   public let verdict: Validity
   /// The seed of the run that decides the verdict; nil if the cell was not simulated.
-  public var seed: UInt64? { decidingRun?.seed }
+  package var seed: UInt64? { decidingRun?.seed }
   /// Why the cell was not simulated.
-  public let obstacle: String?
+  package let obstacle: String?
 
   /// Nil for the scenario as it is written.
   package let name: CellName?

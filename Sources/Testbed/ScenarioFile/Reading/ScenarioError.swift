@@ -5,11 +5,11 @@ import Simulation
 /// All validation errors of a scenario file.
 public struct ScenarioError: Error, CustomStringConvertible {
   /// The file's name as it was given.
-  public let file: String
+  package let file: String
   /// In the order of their places, each once.
   package let problems: [Problem]
   /// The `--set` overrides. An error in an override is located by line 0 and the override's number.
-  public let overrides: [String]
+  package let overrides: [String]
 
   package init(file: String, problems: [Problem], overrides: [String] = []) {
     self.file = file
@@ -34,7 +34,7 @@ public struct ScenarioError: Error, CustomStringConvertible {
   }
 
   /// The maximum number of errors that `lines` lists.
-  public static let most = 100
+  package static let most = 100
 
   /// The first `most` errors, each as `file:line:column: message`. A last line counts any others.
   public var lines: [String] {
