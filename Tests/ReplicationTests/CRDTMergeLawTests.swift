@@ -69,7 +69,7 @@ import Testing
         let isIdempotent = a.joined(with: a).rows == a.rows && ab.joined(with: b).rows == ab.rows
         let isAbove = a.joined(with: ab).rows == ab.rows
         #expect(isCommutative && isAssociative && isIdempotent && isAbove, "seed \(seed)")
-        if a.included.relation(to: b.included) == .concurrent { incomparable += 1 }
+        if !a.included.includes(b.included), !b.included.includes(a.included) { incomparable += 1 }
       }
     }
     #expect(incomparable > 60)

@@ -9,10 +9,9 @@ import Testing
     #expect(short == VersionVector([1, 0, 0]))
     #expect(short.hashValue == VersionVector([1, 0, 0]).hashValue)
     #expect(short[Region.ID(7)] == 0)
-    #expect(short.relation(to: VersionVector([1, 1])) == .before)
-    #expect(VersionVector([1, 1]).relation(to: short) == .after)
-    #expect(VersionVector().relation(to: VersionVector([0, 0])) == .equal)
-    #expect(VersionVector([0, 2]).relation(to: VersionVector([1])) == .concurrent)
+    #expect(VersionVector([1, 1]).includes(short) && !short.includes(VersionVector([1, 1])))
+    #expect(VersionVector().includes(VersionVector([0, 0])))
+    #expect(!VersionVector([0, 2]).includes(short) && !short.includes(VersionVector([0, 2])))
     #expect(short.components(3) == [1, 0, 0])
   }
 
@@ -35,10 +34,8 @@ import Testing
         let pairs = Array(zip(left, right))
         let below = pairs.allSatisfy { $0 <= $1 }
         let above = pairs.allSatisfy { $0 >= $1 }
-        let expected: CausalRelation =
-          below && above ? .equal : below ? .before : above ? .after : .concurrent
         let (a, b) = (VersionVector(left), VersionVector(right))
-        #expect(a.relation(to: b) == expected)
+        #expect(b.includes(a) == below)
         #expect(a.includes(b) == above)
         var merged = a
         merged.merge(b)

@@ -5,18 +5,6 @@
 
 import Simulation
 
-/// The causal order of two version vectors.
-package enum CausalRelation: Sendable, Hashable {
-  /// Both hold the same.
-  case equal
-  /// The first is part of the second.
-  case before
-  /// The second is part of the first.
-  case after
-  /// Each includes an update that the other lacks.
-  case concurrent
-}
-
 /// For each region, how many of its operations are included: always its first ones, without gaps.
 package struct VersionVector: Sendable, Hashable, Codable {
   /// By region, without zeros at the end, so that equal vectors have equal arrays and hashes.
@@ -57,16 +45,6 @@ package struct VersionVector: Sendable, Hashable, Codable {
     // Without zeros at the end, a longer vector has something that a shorter one lacks.
     guard other.counts.count <= counts.count else { return false }
     return other.counts.indices.allSatisfy { other.counts[$0] <= counts[$0] }
-  }
-
-  /// Returns the causal order of this vector and another.
-  package func relation(to other: VersionVector) -> CausalRelation {
-    switch (includes(other), other.includes(self)) {
-    case (true, true): .equal
-    case (false, true): .before
-    case (true, false): .after
-    case (false, false): .concurrent
-    }
   }
 
   /// Takes the union with `other`.

@@ -1,15 +1,17 @@
-// Describes fault actions in words, for traces, reports, and the golden lists of tests.
+// Describes fault actions in words, for the expected lists of tests. ScenarioFileTests has a symbolic link to this file.
+
+@testable import Simulation
 
 extension TimedAction {
   /// Returns the action with its time, such as "10.000000s crash us-east-1".
-  package func text(in topology: Topology) -> String {
+  func text(in topology: Topology) -> String {
     "\(at) \(action.text(in: topology))"
   }
 }
 
 extension FaultAction {
   /// The action in words.
-  package func text(in topology: Topology) -> String {
+  func text(in topology: Topology) -> String {
     switch self {
     case .install(let rule, let wire, let tag):
       "\(words(for: rule)) on \(wire.text(in: topology)) [\(tag)]"
@@ -89,7 +91,7 @@ extension Command {
 
 extension Target {
   /// Returns the region's name, or the tag by which the region will be resolved.
-  package func text(in topology: Topology) -> String {
+  func text(in topology: Topology) -> String {
     switch self {
     case .region(let region): topology.name(of: region)
     case .primary(let number): "the primary (#\(number))"
@@ -100,7 +102,7 @@ extension Target {
 
 extension Wire {
   /// Returns the links as text, such as "a>b a<>c". `>` is one direction, and `<>` is both.
-  package func text(in topology: Topology) -> String {
+  func text(in topology: Topology) -> String {
     switch self {
     case .around(let target): return "all links of \(target.text(in: topology))"
     case .clients(let target): return "the clients of \(target.text(in: topology))"

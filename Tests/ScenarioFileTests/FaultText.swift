@@ -1,0 +1,1 @@
+../SimulationTests/FaultText.swift
