@@ -213,28 +213,29 @@ public struct Scenario: Sendable {
         "\(change.path[0]): cannot be overridden, because overrides apply within each variant; "
           + "use --variant to run one variant")
     }
-    var scenarios: [Scenario] = []
-    if let parsed {
-      let stem = file.parts(separatedBy: "/").last { !$0.isEmpty }?.parts(separatedBy: ".").first {
-        !$0.isEmpty
-      }
-      let texts: Memo<String> = Memo()
-      for variant in Variant.expand(parsed, problems) {
-        let isMeant = variants.isEmpty || variants.contains { $0 == variant.name }
-        let scenario = variant.read(problems) { tree, problems in
-          let tree = isMeant ? changes.reduce(tree) { $1.apply(to: $0, problems) } : tree
+    let stem = file.parts(separatedBy: "/").last { !$0.isEmpty }?.parts(separatedBy: ".").first {
+      !$0.isEmpty
+    }
+    func overridden(_ tree: Setting, of variant: Variant, _ problems: Problems) -> Setting {
+      let isMeant: Bool = variants.isEmpty || variants.contains { $0 == variant.name }
+      return edit(
+        variant.name, isMeant ? changes.reduce(tree) { $1.apply(to: $0, problems) } : tree)
+    }
+    let all: [Variant] = parsed.map { Variant.expand($0, problems) } ?? []
+    let trees: [Setting] = all.map { overridden($0.settings, of: $0, Problems()) }
+    let texts: Memo<String> = Memo()
+    let scenarios: [Scenario] = DialectChoice.read(trees, problems) { prepare, problems in
+      all.compactMap { variant in
+        var scenario: Scenario? = variant.read(problems) { tree, problems in
           let reader = ScenarioReader(
             catalog: catalog, problems: problems, stem: stem ?? "scenario")
-          return catalog.inliningFiles(
-            in: edit(variant.name, tree), of: file, texts: texts, problems
-          ).flatMap(
+          let own: Setting = prepare(overridden(tree, of: variant, problems))
+          return catalog.inliningFiles(in: own, of: file, texts: texts, problems).flatMap(
             reader.read)
         }
-        if var scenario {
-          scenario.variant = variant.name
-          scenario.text = bytes
-          scenarios.append(scenario)
-        }
+        scenario?.variant = variant.name
+        scenario?.text = bytes
+        return scenario
       }
     }
     guard problems.all.isEmpty, !scenarios.isEmpty else {

@@ -37,6 +37,8 @@ package protocol TableWorkload: Workload {
   var isolationLevels: [IsolationChoice] { get }
   /// Whether a region runs each transaction in one step.
   var runsCallsWhole: Bool { get }
+  /// Whether SQL that has loaded in PostgreSQL's dialect would fail there, and not in SQLite's.
+  var reliesOnSQLite: Bool { get }
   /// The number of rows in all tables at the start.
   var initialRowCount: Int { get }
 

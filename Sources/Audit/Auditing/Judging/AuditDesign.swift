@@ -61,7 +61,10 @@ package struct AuditDesign: Sendable {
       ["a", "b"] + (2..<max(2, preset.regionCounts.lowerBound)).map { "region-\($0 + 1)" }
     let named: [Int] = schema.tables(inSettings: settings)
     var workload: Setting = ["kind": "sql", "clients-per-region": 1]
-    if schema.runnable != nil { workload = workload.with("dialect", "postgresql") }
+    // With `serial`, a scenario that the audit writes stays in SQLite's dialect.
+    workload =
+      schema.runnable == nil
+      ? workload.with("isolation", "serial") : workload.with("dialect", "postgresql")
     let tree: Setting = [
       "name": "audit", "about": "", "seed": 2, "regions": Setting(list: regions.map(Setting.word)),
       "network": ["latency": "40ms"], "strategy": ["preset": .word(name)],

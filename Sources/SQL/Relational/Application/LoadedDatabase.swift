@@ -18,8 +18,8 @@ package final class LoadedDatabase: Sendable {
 
   let parameters: Memo<SQLParameter> = Memo()
   let transactions: Memo<SQLTransaction> = Memo()
-  /// The `bulkBytes` of trials that had no error.
-  let trials: Memo<[Int]> = Memo()
+  /// The trials of valid workloads.
+  let trials: Memo<[SQLWorkload.Trial]> = Memo()
 
   private init(_ database: UserDatabase, schema: String, data: [DataFile]) {
     self.database = database

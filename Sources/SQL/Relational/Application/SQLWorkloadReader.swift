@@ -23,7 +23,7 @@ struct SQLWorkloadReader {
   init(_ options: inout Options) {
     dialect = options.choice(
       "dialect", default: DialectName.sqlite,
-      "the language of the data, transactions, script and invariants; postgresql also gives the schema its real types"
+      "the language of the data, transactions, script and invariants; postgresql also gives the schema its real types, and a server's preset selects it if the SQL loads there"
     )
     let inputs: InputOptions = InputOptions(&options)
     let startTime: Int64? = Self.startTime(&options)

@@ -180,7 +180,7 @@ package final class UserDatabase: Sendable {
     try self.init(schema, files: [DataFile(data)], startTime: startTime, gaps: [])
   }
 
-  private init(_ schema: DatabaseSchema, files: [DataFile], startTime: Int64?, gaps: [SQLGap])
+  init(_ schema: DatabaseSchema, files: [DataFile], startTime: Int64?, gaps: [SQLGap])
     throws(Failure)
   {
     self.gaps = gaps

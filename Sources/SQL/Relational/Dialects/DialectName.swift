@@ -24,11 +24,11 @@ package enum DialectName: String, CaseIterable, Sendable {
     }
   }
 
-  /// Returns the grammar of a schema or of a data file. SQLite's dialect also accepts the dumps of other databases.
+  /// Returns the grammar of a schema or of a data file. Both dialects accept the dumps of MySQL, and SQLite's those of PostgreSQL.
   package func syntax(ofDump sql: String) -> SQLDialect {
     switch self {
     case .sqlite: .detect(sql)
-    case .postgresql: .postgres
+    case .postgresql: SQLDialect.detect(sql) == .mysql ? .mysql : .postgres
     }
   }
 
@@ -37,14 +37,12 @@ package enum DialectName: String, CaseIterable, Sendable {
     for name in names { options.needs(name, self == .postgresql, "dialect: postgresql") }
   }
 
-  /// Replaces psql's variables in a schema or in a data file. SQLite's dialect has no such variables.
+  /// Replaces psql's variables in a schema or in a data file. Only PostgreSQL's files have such variables.
   func expanding(
     _ source: SQLSource, _ psql: inout PsqlVariables, workloadVariables: inout WorkloadVariables
   ) -> SQLSource {
-    switch self {
-    case .sqlite: source
-    case .postgresql: psql.applied(to: source, given: &workloadVariables)
-    }
+    guard self == .postgresql, syntax(ofDump: source.text) == .postgres else { return source }
+    return psql.applied(to: source, given: &workloadVariables)
   }
 
   func load(schema: String, files: [DataFile], startTime: Int64?) throws(UserDatabase.Failure)
@@ -52,6 +50,8 @@ package enum DialectName: String, CaseIterable, Sendable {
   {
     switch self {
     case .sqlite: try UserDatabase(schema: schema, files: files)
+    case .postgresql where SQLDialect.detect(schema) == .mysql:
+      try UserDatabase(mySQL: schema, files: files, startTime: startTime)
     case .postgresql: try UserDatabase(postgreSQL: schema, files: files, startTime: startTime)
     }
   }

@@ -204,6 +204,8 @@ extension SQLWorkload {
 extension SQLGap {
   /// The kind of a gap that matters only while rows break a UNIQUE constraint.
   package static let duplicates: String = "duplicates"
+  /// The kind of a gap for a transaction that runs whole, unlike in its product.
+  package static let overlaps: String = "overlaps"
   /// The kind of a gap for initial rows that break a foreign key.
   package static let orphans: String = "orphans"
 }

@@ -5,6 +5,13 @@ import Simulation
 import Support
 
 extension SQLWorkload {
+  /// The result of one transaction's trial.
+  struct Trial: Sendable {
+    var bulkBytes: Int = 0
+    /// Whether a statement failed on a value, and not for a constraint or a rule of the application.
+    var hasError: Bool = false
+  }
+
   /// A run limits the memory for "bulk changes", which are the changes of calls that write many rows. The trial's estimate
   /// is an error only above this multiple of the limit, because later calls can change fewer rows.
   private static let bulkTolerance: Double = 100
@@ -30,15 +37,15 @@ extension SQLWorkload {
     guard let database, problems.all.isEmpty, !transactions.isEmpty else { return }
     // `homes.local` changes the arguments that clients draw, and is not in the cache key.
     let isCacheable: Bool = clients.routing?.homes.local == nil
-    let cache: Memo<[Int]>? = isCacheable ? application.shared?.trials : nil
+    let cache: Memo<[Trial]>? = isCacheable ? application.shared?.trials : nil
     let key: [String] = trialKey
     if let cached = cache?.value(for: key) {
-      bulkBytes = cached
+      trials = cached
       return
     }
     do {
       try runTrial(on: database, problems)
-      if problems.all.isEmpty { cache?.store(bulkBytes, for: key) }
+      if problems.all.isEmpty { cache?.store(trials, for: key) }
     } catch {
       problems.report(transactions[0].source.mark, "sql: \(error)")
     }
@@ -53,11 +60,13 @@ extension SQLWorkload {
     for (index, transaction) in transactions.enumerated() where transaction.part == nil {
       // `learnFunctions` has already run each Swift function.
       guard !transaction.isFunction else {
-        bulkBytes.append(0)
+        trials.append(Trial())
         continue
       }
       let execution: Execution = trial.tryRequest(index, of: application, on: region, &random)
-      bulkBytes.append(execution.bulkBytes)
+      let hasError: Bool =
+        execution.failure != nil && execution.failureKind == .other && !execution.isDeclined
+      trials.append(Trial(bulkBytes: execution.bulkBytes, hasError: hasError))
       if let error = Self.error(in: execution, of: transaction, on: region) {
         return transaction.source.report(error, problems)
       }
@@ -84,7 +93,7 @@ extension SQLWorkload {
   package func checkBulkChanges(calls: Double, _ problems: Problems) {
     let totalWeight: Double = Double(application.weights.reduce(0, +))
     let limit: Double = Self.bulkTolerance * Double(Execution.mostBulkBytes)
-    for (index, (weight, bytes)) in zip(application.weights, bulkBytes).enumerated() {
+    for (index, (weight, bytes)) in zip(application.weights, trials.map(\.bulkBytes)).enumerated() {
       let estimate: Double = calls * Double(weight) / totalWeight * Double(bytes)
       if estimate > limit {
         transactions[index].source.report(SQLError(Execution.bulkLimit), problems)

@@ -30,8 +30,8 @@ package struct SQLWorkload: Workload {
   package var rowHomes: RowHomes?
   /// The result of each invariant on the initial data, with its name.
   package var initialResults: [(name: String, result: FinalTables.QueryResult)] = []
-  /// For each transaction, the `bulkBytes` of its trial.
-  var bulkBytes: [Int] = []
+  /// One for each transaction.
+  var trials: [Trial] = []
 
   /// Nil only if the scenario has an error.
   package var database: UserDatabase? { application.database }

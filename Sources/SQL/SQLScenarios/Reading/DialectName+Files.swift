@@ -14,10 +14,8 @@ extension DialectName {
 
   /// Returns SQL with the rows of each file that a `COPY` names. Only PostgreSQL has `COPY`.
   func includingRowFiles(in sql: String, from folder: String) throws(SQLError) -> String {
-    switch self {
-    case .sqlite: sql
-    case .postgresql: try RowFiles.including(in: sql, from: folder)
-    }
+    guard self == .postgresql, syntax(ofDump: sql) == .postgres else { return sql }
+    return try RowFiles.including(in: sql, from: folder)
   }
 
   /// Sets the option `data` so that the rows of a SQLite database are loaded exactly once.

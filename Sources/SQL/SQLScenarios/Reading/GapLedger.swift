@@ -27,15 +27,14 @@ struct GapLedger {
   private let hasLinks: Bool
 
   /// Returns one entry for each reason. A dump can repeat a reason for thousands of statements.
-  static func gaps(
-    of workload: SQLWorkload, under strategy: StrategyCapabilities, _ invariants: [Invariant]
-  )
-    -> [InputGap]
-  {
+  static func gaps(of workload: SQLWorkload, in scenario: Scenario) -> [InputGap] {
+    let strategy: StrategyCapabilities = scenario.strategy.capabilities
+    let invariants: [Invariant] = scenario.invariants
     guard let database = workload.database, let options = strategy.sqlOptions else {
       return []
     }
-    var gaps: [SQLGap] = workload.gaps(with: options)
+    var gaps: [SQLGap] =
+      workload.gaps(with: options) + scenario.gapsOfIsolation(of: workload, options)
     for table in database.tables where table.isUnlogged {
       for reason in strategy.sql?.warnings(for: [table]) ?? [] {
         gaps.append(
@@ -95,6 +94,7 @@ struct GapLedger {
   private func guarantees(touchedBy gap: SQLGap, _ affected: Set<Int>) -> [Guarantee] {
     guard !affected.isDisjoint(with: flow.written) else { return [] }
     if gap.kind == Self.unlogged { return [.noLostWrites] }
+    if gap.kind == SQLGap.overlaps { return [.noLostUpdates] + Guarantee.isolation }
     func concerns(_ kinds: String..., or hasConstraint: (SQLTable) -> Bool) -> Bool {
       gap.kind == "statement" || kinds.contains(gap.kind)
         || affected.contains { hasConstraint(tables[$0]) }

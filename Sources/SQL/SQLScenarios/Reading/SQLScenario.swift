@@ -54,10 +54,7 @@ extension SQLWorkload: TableWorkload {
     scenario.workload.workload = sql
     // A statement that was not seen before can be a gap too.
     let known: [String] = scenario.gaps.map(\.text)
-    scenario.gaps += GapLedger.gaps(
-      of: sql, under: scenario.strategy.capabilities, scenario.invariants
-    )
-    .filter { !known.contains($0.text) }
+    scenario.gaps += GapLedger.gaps(of: sql, in: scenario).filter { !known.contains($0.text) }
   }
 
   /// A strategy's warnings about UNLOGGED tables are gaps.
@@ -249,7 +246,7 @@ extension Scenario {
         sql.initialResults.first { $0.name == invariants[index].name }?.result.columns ?? []
     }
     gaps =
-      GapLedger.gaps(of: sql, under: strategy.capabilities, invariants)
+      GapLedger.gaps(of: sql, in: self)
       + sql.gapsOfIgnoredConditions(in: invariants)
     workload.workload = sql
   }

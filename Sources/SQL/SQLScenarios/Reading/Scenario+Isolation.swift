@@ -30,6 +30,16 @@ extension Scenario {
       timeout: workload.load.timeout)
   }
 
+  /// Returns the gaps of a workload in SQLite's dialect under a product whose default level is below serializable.
+  func gapsOfIsolation(of sql: SQLWorkload, _ options: SQLOptions) -> [SQLGap] {
+    guard let product = presetUse?.name, sql.runsCallsWhole, sql.isolationChoice != .serial,
+      let rules = transactionRules(options), rules.defaultLevel != .serializable,
+      rules.defaultLevel != .serial
+    else { return [] }
+    let coordinated: [String] = options.coordinated.map(\.name)
+    return sql.gapsOfWholeCalls(under: product, except: coordinated)
+  }
+
   /// Reports the first level that the design lacks, whether an option or the SQL states it.
   func checkLevels(of sql: SQLWorkload, _ options: SQLOptions, _ problems: Problems) {
     guard sql.isolationChoice != .serial else { return }

@@ -9,7 +9,11 @@ extension Lexer {
     case "\"":
       return try quoted(
         isMySQL ? .string : .quotedName, until: "\"", from: position, hasEscapes: isMySQL)
-    case "`" where dialect != .postgres: return try quoted(.quotedName, until: "`", from: position)
+    case "`":
+      // PostgreSQL's dialect also runs the applications of MySQL, whose names ignore case.
+      let name: Lexeme = try quoted(.quotedName, until: "`", from: position)
+      guard dialect == .postgres, name.kind == .quotedName else { return name }
+      return token(.quotedName, name.text.lowercased(), from: name.range.lowerBound)
     case "[" where dialect == .sqlite: return try quoted(.quotedName, until: "]", from: position)
     case "$" where dialect == .postgres: return try dollarQuoted()
     default: return peek(1) == "'" || peek(1) == "&" ? try prefixed() : nil

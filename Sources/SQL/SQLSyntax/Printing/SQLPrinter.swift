@@ -48,7 +48,7 @@ extension SQLPrinter {
   package func rewritten(_ query: Syntax.Query) -> Syntax.Query { query }
 
   /// A list with commas between a prefix and a suffix. An empty list has neither.
-  func list(_ prefix: String, _ items: [String], _ suffix: String = "") -> String {
+  package func list(_ prefix: String, _ items: [String], _ suffix: String = "") -> String {
     items.isEmpty ? "" : prefix + items.joined(separator: ", ") + suffix
   }
 

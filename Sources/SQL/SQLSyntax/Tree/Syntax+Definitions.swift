@@ -171,6 +171,12 @@ extension Syntax {
   package struct Identity: Sendable {
     package let isAlways: Bool
     package var options = SequenceOptions()
+
+    package static func byDefault(startingAt start: Int64) -> Identity {
+      var identity: Identity = Identity(isAlways: false)
+      identity.options.start = start
+      return identity
+    }
   }
 
   package struct SequenceOptions: Sendable {

@@ -21,10 +21,14 @@ extension Scenario {
     let text = Array(settings.document.utf8)
     var catalog: Catalog = catalog
     catalog.code.collect(from: settings)
-    let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
-    // The paths of SQL files are relative to the working directory.
-    let scenario = SettingParser.parse(text, problems)
-      .flatMap { catalog.inliningFiles(in: $0, of: "", problems) }.flatMap(reader.read)
+    let trees: [Setting] = SettingParser.parse(text, problems).map { [$0] } ?? []
+    let scenario: Scenario? = DialectChoice.read(trees, problems) { prepare, problems in
+      let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
+      // The paths of SQL files are relative to the working directory.
+      return trees.compactMap {
+        catalog.inliningFiles(in: prepare($0), of: "", problems).flatMap(reader.read)
+      }
+    }.first
     guard var scenario, problems.all.isEmpty else {
       throw ScenarioError(problems.all, file: file, at: mark)
     }

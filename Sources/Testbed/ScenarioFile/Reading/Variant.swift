@@ -25,6 +25,9 @@ struct Variant {
   /// The places in the variant's own text.
   var marks: Set<Mark> = []
 
+  /// The tree after the dotted keys. `read` reports their errors.
+  var settings: Setting { changes.reduce(tree) { $1.apply(to: $0, Problems()) } }
+
   /// Applies the dotted keys, and decodes the result.
   ///
   /// A dotted key can make a setting that the variant inherits invalid. That error is reported at the dotted key.

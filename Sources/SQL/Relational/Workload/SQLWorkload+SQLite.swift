@@ -1,0 +1,69 @@
+// What SQLite's dialect has that PostgreSQL's lacks, and the other way round. A preset chooses between them by these facts.
+
+import SQLExecution
+import SQLSyntax
+import Simulation
+
+extension SQLWorkload {
+  /// Whether SQL that loads in PostgreSQL's dialect would fail there, because it expects SQLite's keys or its lenient types.
+  package var reliesOnSQLite: Bool {
+    guard let schema = database?.model else { return false }
+    return trials.contains(where: \.hasError)
+      || transactions.contains { $0.leavesKeyToSQLite(in: schema) }
+  }
+
+  /// Returns a gap for each transaction that runs whole, although a product would let others overlap it.
+  package func gapsOfWholeCalls(under product: String, except coordinated: [String]) -> [SQLGap] {
+    guard let tables = database?.tables else { return [] }
+    let reason: String =
+      "\(product) lets other transactions overlap it, and SQLite's dialect does not. Set dialect: postgresql to test that, or isolation: serial to accept it."
+    return transactions.filter { !$0.isOneStep && !coordinated.contains($0.name) }.map {
+      transaction in
+      let usage: TableUsage = transaction.usage
+      let affected: Set<Int> = usage.isReadOnly ? usage.reads : usage.writes
+      var gap: SQLGap = SQLGap(
+        .named("workload"), kind: SQLGap.overlaps, reason: reason,
+        tables: affected.sorted().map { tables[$0].name })
+      gap.subject = "\(transaction.name) runs whole"
+      return gap
+    }
+  }
+}
+
+extension SQLTransaction {
+  /// Whether it is one query, or one write that needs no other row. Any server runs those in one step.
+  fileprivate var isOneStep: Bool {
+    let sent: Int = statements.count { $0.abortsIf == nil }
+    guard !isFunction, sent <= 1 else { return false }
+    return isReadOnly || searchedTables.isEmpty && queries.allSatisfy(\.readsNoOtherRow)
+  }
+
+  private var queries: [Syntax.Query] {
+    syntax.flatMap { statement -> [Syntax.Query] in
+      if case .query(let query) = statement.kind { query.nodes } else { [] }
+    }
+  }
+
+  /// Whether an insert omits an integer key that has no default, or sets it to NULL. SQLite then chooses a value.
+  fileprivate func leavesKeyToSQLite(in schema: DatabaseSchema) -> Bool {
+    queries.contains { query in
+      guard case .write(let write) = query.body, write.kind == .insert,
+        let table = schema.declared.tables.first(where: { $0.name == write.table.text }),
+        let keyNames = table.primaryKey?.columnNames, keyNames.count == 1,
+        let key = table.column(keyNames[0])
+      else { return false }
+      let names: [String] = write.columns?.map(\.last) ?? table.columns.map(\.name.last)
+      guard let place = names.firstIndex(of: keyNames[0]), let rows = write.rows else {
+        return table.columns[key].defaultValue == nil
+      }
+      guard case .values(let values) = rows.body else { return false }
+      return values.contains { place < $0.count && $0[place].isNull }
+    }
+  }
+}
+
+extension Syntax.Query {
+  fileprivate var readsNoOtherRow: Bool {
+    if case .write = body { tableNames.count == 1 } else { tableNames.isEmpty }
+  }
+}

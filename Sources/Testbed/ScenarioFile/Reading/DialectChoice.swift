@@ -1,0 +1,65 @@
+// Chooses the dialect of a SQL workload that states none. SQLite's dialect runs each transaction whole, which hides the races of a
+// database server. So the preset of a server selects PostgreSQL's dialect, unless the SQL relies on SQLite.
+//
+// The choice applies to all variants of a file, so that they run the same application.
+
+import Simulation
+
+enum DialectChoice {
+  /// Reads the variants of a file. It passes the settings of each through `prepare` first.
+  typealias Reader = (_ prepare: (Setting) -> Setting, Problems) -> [Scenario]
+
+  /// - Parameter variants: The settings of each variant.
+  static func read(_ variants: [Setting], _ problems: Problems, with reader: Reader) -> [Scenario] {
+    guard problems.all.isEmpty, variants.contains(where: { isOpen($0) && hasServerPreset($0) })
+    else { return reader({ $0 }, problems) }
+    let ofPostgreSQL: Problems = Problems(source: problems.source)
+    let chosen: [Scenario] = reader(withPostgreSQL, ofPostgreSQL)
+    if ofPostgreSQL.all.isEmpty,
+      !chosen.contains(where: { $0.tableWorkload?.reliesOnSQLite == true })
+    {
+      return chosen
+    }
+    let ofSQLite: Problems = Problems(source: problems.source)
+    let asWritten: [Scenario] = reader({ $0 }, ofSQLite)
+    let reported: Problems = getsFurther(ofPostgreSQL, than: ofSQLite) ? ofPostgreSQL : ofSQLite
+    for problem in reported.all {
+      problems.report(problem.mark, problem.message, origin: problem.origin)
+    }
+    return asWritten
+  }
+
+  /// Whether the settings have a SQL workload that neither states a dialect nor asks for whole transactions.
+  private static func isOpen(_ tree: Setting) -> Bool {
+    guard let workload = tree["workload"], workload["kind"]?.scalarText == "sql" else {
+      return false
+    }
+    return workload["dialect"]?.scalarText == nil
+      && workload["isolation"]?.scalarText != IsolationChoice.serial.rawValue
+  }
+
+  private static func hasServerPreset(_ tree: Setting) -> Bool {
+    if let name = tree["strategy"]?["preset"]?.scalarText {
+      guard let preset = EmbeddedPreset.named(name)?.preset else { return false }
+      return preset.isolation != .serial
+    }
+    guard let own = tree["preset"] else { return false }
+    return own["isolation"]?.scalarText != IsolationChoice.serial.rawValue
+  }
+
+  private static func withPostgreSQL(_ tree: Setting) -> Setting {
+    guard let workload = tree["workload"], workload["kind"]?.scalarText == "sql",
+      workload["dialect"]?.scalarText == nil
+    else { return tree }
+    return tree.with("workload", workload.with("dialect", .word("postgresql")))
+  }
+
+  /// If both dialects have errors, the author has probably meant the one with fewer, or with a later first one.
+  private static func getsFurther(_ own: Problems, than other: Problems) -> Bool {
+    guard let first = own.all.first?.mark, let othersFirst = other.all.first?.mark else {
+      return false
+    }
+    guard own.all.count == other.all.count else { return own.all.count < other.all.count }
+    return (first.line, first.column) > (othersFirst.line, othersFirst.column)
+  }
+}
