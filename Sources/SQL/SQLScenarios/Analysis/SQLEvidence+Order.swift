@@ -34,8 +34,12 @@ extension SQLEvidence {
           }
       }.map { "T\($0 + 1)" }
       guard rows.count > 1, !inside.isEmpty else { continue }
+      let cause: String =
+        record.commitsEachStatement
+        ? "This design commits each statement by itself"
+        : "An isolation level protects each transaction, and not the request"
       lines.append(
-        "\(inside.joined(separator: " and ")) ran between the transactions of T\(side + 1). An isolation level protects each transaction, and not the request"
+        "\(inside.joined(separator: " and ")) ran between the transactions of T\(side + 1). \(cause)"
       )
       break
     }

@@ -24,6 +24,8 @@ package struct SQLRecord: CallRecord {
   /// For a real system, the calls of which it is not known whether they lost an update.
   package var unexplainedCalls: Set<Int64> = []
   package let levels: [IsolationChoice]
+  /// Whether the design commits each statement by itself.
+  let commitsEachStatement: Bool
   package let contention: Contention?
   private let traces: [TransactionTrace?]
   let mergedWrites: [MergedWrite]
@@ -43,6 +45,7 @@ package struct SQLRecord: CallRecord {
     (levels, contention, traces) = (
       workload.isolationLevels, run.isolation == nil ? nil : run.contention, run.traces
     )
+    commitsEachStatement = workload.commitsEachStatement
     (options, findings) = (run.options, run.findings)
     rowHomes = workload.clients.relaysCalls ? workload.rowHomes : nil
     needsNames =
