@@ -35,6 +35,10 @@ import Testing
     "INSERT INTO log SELECT :s, count(*) FROM c WHERE p = :a; INSERT INTO c VALUES (:s, :a, :b)",
     "INSERT INTO log SELECT :s, n FROM p WHERE code = :a; UPDATE p SET n = n + 1 WHERE id = :b",
     "UPDATE p SET n = n - 1 WHERE id BETWEEN :a AND :b; INSERT INTO log SELECT :s, sum(n) FROM p",
+    "INSERT INTO log SELECT :s, code FROM p WHERE id = :a",
+    "INSERT INTO log SELECT :s, sum(code) FROM p WHERE id BETWEEN :a AND :b",
+    "INSERT INTO log VALUES (:s, 0); INSERT INTO c VALUES (:s, :a, (SELECT count(*) FROM p WHERE code > :a))",
+    "INSERT INTO log SELECT :s, id FROM p WHERE id >= :a ORDER BY id LIMIT 1",
   ]
   private static let faults: [String] = [
     "",
@@ -44,9 +48,11 @@ import Testing
   ]
   private static let options: [String] = [
     "commit-wait, shards: 3", "raft, retain: 5",
-    "commit-wait, shards: 2, clock: hybrid, clock-uncertainty: 100ms",
+    "commit-wait, shards: 3, clock: hybrid, clock-uncertainty: 100ms, parallel-commits: true",
     "commit-wait, shards: 5, retain: 5", "certification, certify: reads",
     "commit-wait, shards: 1", "commit-wait, shards: 2, reads: stale, staleness: 1s",
+    "commit-wait, shards: 2, clock: hybrid, clock-uncertainty: 100ms",
+    "commit-wait, shards: 5, clock: hybrid, reads: lease, parallel-commits: true, read-locks: rows",
   ]
 
   private func scenario(_ number: Int, dialect: String) throws -> Scenario {
@@ -73,7 +79,7 @@ import Testing
   }
 
   @Test(
-    arguments: SampleSize.cases(oneIn: 3, of: 0..<SampleSize.of(quick: 3, full: 56)),
+    arguments: SampleSize.cases(oneIn: 3, of: 0..<SampleSize.of(quick: 3, full: 72)),
     SampleSize.cases(oneIn: 2, of: ["sqlite", "postgresql"]))
   func theFinalRowsEqualASerialReplay(number: Int, dialect: String) throws {
     let folder: String = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)

@@ -11,11 +11,9 @@ preset:
   date: 2026-12
   limits: >-
     lease expiry beyond the Raft election, global tables, rebalancing, and the search of all regions for a row
-    whose region a query does not name. Without parallel commits, a transaction over two homes takes
-    one more round of consensus. Conflicts
+    whose region a query does not name. Conflicts
     are resolved with locks, not by pushing timestamps. In a scenario with other regions, a range votes in
-    its leader's region and the two nearest, so that a write waits for one other region. A search
-    locks a whole prefix of an index, and a commit on several ranges takes two rounds
+    its leader's region and the two nearest, so that a write waits for one other region.
   with-homes: {leaders: homes}
   placement: {leaders: first, voters: 3}
   min-regions: 3
@@ -84,6 +82,8 @@ network:
 strategy:
   kind: commit-wait
   clock: hybrid
+  parallel-commits: true
+  read-locks: rows
   reads: lease
   clock-uncertainty: 500ms
   leaders: home-a

@@ -16,7 +16,7 @@ preset:
     scenario with other regions, the first region is the home region, and its zones are one node.
     With homes, each region leads its own rows and votes alone for them
   with-homes: {kind: commit-wait, clock: hybrid, clock-uncertainty: 500ms, reads: lease, leaders: homes,
-    voters: 1, heartbeat: 1s, election-timeout: 2s}
+    voters: 1, parallel-commits: true, read-locks: rows, heartbeat: 1s, election-timeout: 2s}
   placement: {members: [first], preferred: first}
   vendor:
     topology:

@@ -12,7 +12,7 @@ preset:
   isolation: read-committed
   limits: >-
     the master service, tablet splitting and repeatable read. SQL runs at read committed.
-    Each region has one replica of every tablet. A search locks a whole prefix of an index.
+    Each region has one replica of every tablet.
     Nodes do not crash on clock skew, so a run with a skew of 500 ms or more is inconclusive.
     With homes, a tablet votes in its home and the two nearest regions
   with-homes: {leaders: homes, voters: 3}

@@ -9,22 +9,16 @@ extension RegionEngine {
     guard cells == nil else { return accessesToCells(of: call, execution) }
     let transaction: SQLTransaction = run.transactions[call.transaction]
     // A violated constraint does not name the rows that caused it.
-    let isRollBackOfRequest: Bool = execution.sequel != nil && execution.failureKind == .rollBack
-    if let failure = execution.failure, !isRollBackOfRequest,
-      !failure.hasPrefix(FunctionProgram.refusal),
-      !transaction.statements.contains(where: { $0.text == failure })
-    {
+    let isOwnDecision: Bool =
+      execution.failureKind == .rollBack || execution.isDeclined && execution.failureKind == .other
+    if execution.failure != nil, !isOwnDecision {
       return tables.indices.map { DataAccess(.scan, in: $0) }
     }
     // A view in which shards are at different positions can break a UNIQUE constraint, and then lacks a row.
     let scanned: [Int] =
       run.survivesFailures[call.transaction]
       ? Array(tables.indices) : transaction.unobservedTables + cache.rejected.map(\.row.table)
-    let isPlaced: Bool = run.rows.placement != nil
-    var accesses: [DataAccess] = scanned.map {
-      DataAccess(
-        .scan, in: $0, homes: isPlaced && cache.rejected.isEmpty ? searchedHomes(of: $0) : .max)
-    }
+    var accesses: [DataAccess] = scanned.map { DataAccess(.scan, in: $0) }
     for (key, _) in execution.reads {
       let table: Int = run.rows.initial[Int(key)].table
       if !scanned.contains(table) { accesses.append(DataAccess(.read(key), in: table)) }
@@ -37,10 +31,10 @@ extension RegionEngine {
         accesses.append(DataAccess(.scan, in: edit.after.table))
       }
     }
-    guard isPlaced else { return accesses.distinct }
+    guard run.rows.placement != nil else { return accesses.distinct }
     // Every region reads its own copy of a table that never changes.
     let constant: [Int] = accesses.map(\.table).distinct.filter(run.isConstant)
-    return accesses.filter { $0.homes != 0 && !constant.contains($0.table) }.distinct
+    return accesses.filter { !constant.contains($0.table) }.distinct
   }
 
   private func uniqueAccesses(of edit: RowEdit) -> [DataAccess] {

@@ -95,8 +95,6 @@ class RegionEngine {
 
   /// The rows that the last call read, if it was logged, besides the `reads` of its execution.
   var loggedReads: [Key] { [] }
-  /// The homes in which the last call has looked for rows of a table, a bit each.
-  func searchedHomes(of table: Int) -> UInt64 { .max }
   /// The SQL whose conditions the log lacks.
   var unlogged: [String] { [] }
 

@@ -11,6 +11,8 @@ package final class SQLRun {
   package let options: SQLOptions
   /// Nil if each region runs one transaction at a time.
   package let isolation: IsolationOptions?
+  /// Nil if the regions need no sessions.
+  private(set) var sessionOptions: IsolationOptions?
   /// Whether a transaction locks whole tables. Otherwise no statement needs a lock on its tables.
   @exclusivity(unchecked) private(set) var locksTables: Bool
   /// Whether the results of statements, and the rows that each used, are retained.
@@ -41,6 +43,8 @@ package final class SQLRun {
   private var resolved: [SIMD2<Int>: Result<SQLTransaction, SQLError>] = [:]
   /// For each transaction, whether it can commit although a constraint has rejected one of its rows.
   private(set) lazy var survivesFailures: [Bool] = transactions.map(canSurviveFailures)
+  private(set) lazy var lockedColumns: LockedColumns = LockedColumns(
+    transactions, rows.database, locksColumns: options.locksColumns)
   /// For each table, what its columns are as cells.
   private(set) lazy var roles: [[RowCells.Role]] = makeRoles()
   private lazy var schemaIgnores: Bool = rows.database.objects.contains { object in
@@ -67,6 +71,7 @@ package final class SQLRun {
     seed: UInt64
   ) {
     (self.isolation, self.keepsDetails) = (isolation, keepsDetails)
+    sessionOptions = isolation
     locksTables = transactions.contains(where: \.body.locksTables)
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
@@ -92,6 +97,14 @@ package final class SQLRun {
 
   /// Numbers the rows by the first columns of their keys. It must be called before any call runs.
   package func place(rowsOn shards: Int) { rows.placement = RowPlacement(shards: shards) }
+
+  /// Runs whole calls in sessions too, which note the data that shards must lock. It must be called before any region has a store.
+  package func noteAccessesOfWholeCalls() {
+    var serial: IsolationOptions = IsolationOptions()
+    serial.rules = TransactionRules(.shardLocks)
+    serial.level = .serializable
+    sessionOptions = isolation ?? serial
+  }
 
   /// Whether no transaction can change a table.
   func isConstant(_ table: Int) -> Bool {

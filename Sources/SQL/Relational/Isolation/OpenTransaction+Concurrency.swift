@@ -108,7 +108,9 @@ extension OpenTransaction: SQLConcurrency {
   // MARK: Reads and writes
 
   func noteRead(of table: Int, key values: [SQLValue], at version: Int) {
-    guard let key = region.storage.key(of: table, values) else { return }
+    guard !locksOnlyColumns(of: table), let key = region.storage.key(of: table, values) else {
+      return
+    }
     use(key, versions.row(key, in: table, at: version))
   }
 
@@ -146,7 +148,7 @@ extension OpenTransaction: SQLConcurrency {
   private func claimNewVersion(_ row: [SQLValue], of change: SessionChange) throws {
     let table: Int = change.table
     switch control {
-    case .shardLocks: try noteAccess(claiming: row, of: table)
+    case .shardLocks: try noteAccess(to: change, row)
     case .innodb, .locking: _ = try claim(row, of: table, .wait)
     case .optimistic:
       if let key = region.storage.key(ofRow: row, in: table) { validatedRows.append((key, table)) }
@@ -213,7 +215,7 @@ extension OpenTransaction: SQLConcurrency {
     // InnoDB has only two modes, so a foreign key's check conflicts with every update of the parent.
     let mode: LockMode = control == .innodb && mode == .forKeyShare ? .forShare : mode
     guard control != .shardLocks else {
-      if isExclusive { try noteAccess(claiming: row, of: table) }
+      try noteAccess(locking: row, of: table, mode)
       return .unchanged
     }
     journal.hasEffects = true

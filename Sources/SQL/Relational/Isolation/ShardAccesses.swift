@@ -9,7 +9,8 @@ import Simulation
 
 /// The data that one transaction has obtained, and that its running statement has accessed.
 struct ShardAccesses {
-  private var locked: Set<DataAccess> = []
+  /// The extents of its locks, by their whole access.
+  private var locked: [DataAccess: [LockExtent]] = [:]
   /// The data that is safe to read in the view of the next execution. Nil if that view has the newest rows.
   private var inSnapshot: Set<DataAccess>?
   private var accessed: [DataAccess] = []
@@ -29,8 +30,7 @@ struct ShardAccesses {
   mutating func endStatement() -> StatementNeeds? {
     collected?.append(contentsOf: accessed)
     guard !accessed.isEmpty, collected == nil else { return nil }
-    let obtained: Set<DataAccess> = needsLocks ? locked : inSnapshot ?? []
-    let missing: [DataAccess] = accessed.filter { !obtained.contains($0) }.distinct
+    let missing: [DataAccess] = accessed.filter { !hasObtained($0) }.distinct
     let hasWrongView: Bool = needsLocks && inSnapshot != nil
     guard missing.isEmpty, !hasWrongView else {
       return StatementNeeds(accesses: missing, areLocks: needsLocks)
@@ -39,12 +39,18 @@ struct ShardAccesses {
     return nil
   }
 
+  /// A snapshot is safe for the whole of an access.
+  private func hasObtained(_ access: DataAccess) -> Bool {
+    guard needsLocks else { return inSnapshot?.contains(access.whole) == true }
+    return locked[access.whole]?.contains { $0.covers(access.extent) } == true
+  }
+
   mutating func grant(_ needs: StatementNeeds) {
     if needs.areLocks {
-      locked.formUnion(needs.accesses)
+      for access in needs.accesses { locked[access.whole, default: []].append(access.extent) }
       inSnapshot = nil
     } else {
-      inSnapshot = (inSnapshot ?? []).union(needs.accesses)
+      inSnapshot = (inSnapshot ?? []).union(needs.accesses.map(\.whole))
     }
   }
 
@@ -66,30 +72,35 @@ extension OpenTransaction {
     if region.engine.cache.rejected.contains(where: { $0.row.table == table }) {
       shardAccesses.note(DataAccess(.scan, in: table))
     }
+    let extent: LockExtent = region.run.lockedColumns.extent(of: span, readBy: call.transaction)
     let isByKey: Bool = storage.isPrimaryKey(span.prefix, of: table)
     let uniqueRow: [SQLValue]? =
       try span.isUnique ? found.first { try span.contains($0, in: session) } : nil
     if isByKey || uniqueRow != nil {
       let key: Key? =
         isByKey ? storage.key(of: table, span.values) : storage.key(ofRow: uniqueRow, in: table)
-      if let key { shardAccesses.note(DataAccess(.read(key), in: table)) }
+      if let key { shardAccesses.note(DataAccess(.read(key), in: table, extent: extent)) }
       return
     }
     let kind: DataAccess.Kind =
       span.values.isEmpty ? .scan : .searchIndex(hash: Self.hash(span.prefix, span.values, table))
     let shards: UInt64 = storage.shards(searchedBy: span.prefix, span.values, in: table)
-    shardAccesses.note(DataAccess(kind, in: table, homes: shards))
+    shardAccesses.note(DataAccess(kind, in: table, homes: shards, extent: extent))
   }
 
   /// Notes that it changes or locks a version of a row, and thus the row's entry in each index.
-  func noteAccess(claiming row: [SQLValue], of table: Int) throws {
+  ///
+  /// - Parameter other: The row's other version in an update. Nil if the claim concerns all columns.
+  func noteAccess(claiming row: [SQLValue], of table: Int, comparedWith other: [SQLValue]?) throws {
     guard let session else { return }
     let storage: RegionStorage = region.storage
     let properShard: Int? = storage.shard(of: row, in: table)
     if let properShard { region.run.rows.placement?.shardOfNewRows = properShard }
     guard let key = storage.key(ofRow: row, in: table) else { return }
     shardAccesses.needsLocks = true
-    shardAccesses.note(DataAccess(.write(key), in: table))
+    let extent: LockExtent = region.run.lockedColumns.extent(
+      of: row, in: table, comparedWith: other)
+    shardAccesses.note(DataAccess(.write(key), in: table, extent: extent))
     // A row stays on the shard of its first version. Searches that asked only the proper shard must still meet this write.
     var places: [Key] = [key]
     if let properShard, let count = rows.placement?.shardCount, Int(key) % count != properShard {
@@ -100,9 +111,35 @@ extension OpenTransaction {
       guard let values = try session.key(of: row, in: prefix) else { continue }
       let hash: UInt64 = Self.hash(prefix, values, table)
       for place in places {
-        shardAccesses.note(DataAccess(.changeIndex(hash: hash, row: place), in: table))
+        shardAccesses.note(
+          DataAccess(.changeIndex(hash: hash, row: place), in: table, extent: extent))
       }
     }
+  }
+
+  /// Notes a row lock. An update notes its columns once it has its new values.
+  func noteAccess(locking row: [SQLValue], of table: Int, _ mode: LockMode) throws {
+    if mode.conflicts(with: .forShare) {
+      try noteAccess(claiming: row, of: table, comparedWith: mode == .forNoKeyUpdate ? row : nil)
+    } else if mode == .forShare, locksOnlyColumns(of: table),
+      let key = region.storage.key(ofRow: row, in: table)
+    {
+      shardAccesses.note(DataAccess(.read(key), in: table))
+    }
+  }
+
+  /// Notes both versions of an inserted or updated row.
+  func noteAccess(to change: SessionChange, _ row: [SQLValue]) throws {
+    if let old = change.before {
+      try noteAccess(claiming: old, of: change.table, comparedWith: row)
+    }
+    try noteAccess(claiming: row, of: change.table, comparedWith: change.before)
+  }
+
+  /// Whether the running statement's read locks on a table leave some columns free.
+  func locksOnlyColumns(of table: Int) -> Bool {
+    shardAccesses.needsLocks
+      && region.run.lockedColumns.columns(of: table, readBy: call.transaction) != nil
   }
 
   /// Notes a lock on a name, as if that were an entry of an index.

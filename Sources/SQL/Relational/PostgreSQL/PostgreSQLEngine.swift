@@ -16,7 +16,7 @@ final class PostgreSQLEngine: RegionEngine, RowApplier {
   var applyStorage: RegionStorage?
   /// The changes of the open apply whose deferred triggers fire at its commit.
   var appliedRows: [AppliedRow] = []
-  /// Nil without an isolation level.
+  /// Nil if calls run whole, and need no locks on shards.
   private(set) var openTransactions: RegionSessions?
   var sessions: (any SQLSessions)? { openTransactions }
 
@@ -28,7 +28,7 @@ final class PostgreSQLEngine: RegionEngine, RowApplier {
     storage = RegionStorage(schema, cache, run)
     super.init(run, base, rows: cache, region: region, of: regions)
     storage.sequences = sequences
-    openTransactions = run.isolation.map { RegionSessions(self, storage, $0) }
+    openTransactions = run.sessionOptions.map { RegionSessions(self, storage, $0) }
     cache.versions = openTransactions?.versions
   }
 
@@ -36,8 +36,6 @@ final class PostgreSQLEngine: RegionEngine, RowApplier {
     openTransactions?.crash()
     super.invalidateRegisters()
   }
-
-  override func searchedHomes(of table: Int) -> UInt64 { storage.searchedHomes[table] ?? 0 }
 
   override func refresh() {
     if let key = run.rows.schemaKey, case let stored = Int(register(key)?.integer ?? 0),
@@ -71,7 +69,7 @@ final class PostgreSQLEngine: RegionEngine, RowApplier {
       return execution
     }
     if let step = call.step, let openTransactions { return openTransactions.execute(call, step) }
-    if run.isolation?.control == .shardLocks, let openTransactions {
+    if let openTransactions, openTransactions.isolation.control == .shardLocks {
       return openTransactions.executeAlone(call)
     }
     guard run.exceededLimit == nil else { return super.execute(call) }

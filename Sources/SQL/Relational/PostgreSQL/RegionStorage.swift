@@ -13,8 +13,6 @@ final class RegionStorage: SQLStorage {
   /// The rows that the open session has read, in order.
   private(set) var reads: [Key] = []
   private var readKeys: Set<Key> = []
-  /// If rows are placed, the homes in which that session has looked for rows of each table, a bit each.
-  private(set) var searchedHomes: [Int: UInt64] = [:]
   /// For each table, the key that was asked for last. A statement asks for the same one several times.
   private var last: [(values: [SQLValue], key: Key?)?] = []
   /// The rows that were read by their key lately, each at a place that its key selects.
@@ -63,7 +61,6 @@ final class RegionStorage: SQLStorage {
     -> SQLSession
   {
     forgetReads()
-    if !searchedHomes.isEmpty { searchedHomes = [:] }
     // `FinalTables.adopt` can have numbered the rows anew.
     if sequences == nil { last.removeAll(keepingCapacity: true) }
     let session = SQLSession(
@@ -209,9 +206,6 @@ final class RegionStorage: SQLStorage {
       for row in visibleRows[table] ?? [] { try body(model.row(from: row)) }
       return
     }
-    if run.isolation == nil, run.rows.placement != nil {
-      searchedHomes[table, default: 0] |= shards(searchedBy: lookup, values, in: table)
-    }
     if isPrimaryKey(lookup, of: table) {
       guard let key = key(of: table, values), case let row = cache.row(key) else { return }
       guard row.exists else { return try placeholder(in: table, key: values).map(body) ?? () }
@@ -272,8 +266,7 @@ final class RegionStorage: SQLStorage {
       return key(of: table, values).map { 1 << (Int($0) % placement.shardCount) } ?? 0
     }
     guard let column = placement.column(of: table, cache.tables) else { return 1 }
-    // Only transactions that run statement by statement record the rows that stray.
-    let canStray: Bool = run.isolation == nil || placement.tablesWithStrayRows.contains(table)
+    let canStray: Bool = placement.tablesWithStrayRows.contains(table)
     guard cache.tables[table].key.contains(column) || !canStray,
       let place = lookup.terms.firstIndex(where: { $0.column == column }),
       let value = Self.datum(of: values[place], lookup.terms[place].type)

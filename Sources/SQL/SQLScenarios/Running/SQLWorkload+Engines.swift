@@ -21,9 +21,12 @@ extension SQLWorkload: EngineWorkload, RequestWorkload {
       seed: seed)
     run.keepsResults = scenario.invariants.contains { $0.subject == .responses }
     run.keepsStatements = scenario.keepsStatements
+    let hasShardLocks: Bool =
+      database.runsPostgreSQL && options.transactions?.control == .shardLocks
+    if hasShardLocks { run.noteAccessesOfWholeCalls() }
     if let rowHomes, !clients.relaysCalls {
       run.place(rowsAt: rowHomes)
-    } else if isolation != nil, options.shards > 1 {
+    } else if hasShardLocks, options.shards > 1 {
       run.place(rowsOn: options.shards)
     }
     run.countsWork = scenario.machine.processor.sqlCosts != .zero

@@ -16,6 +16,7 @@
 // | vote     | a participant's leader: prepared, again until it hears | prepare: its steps, a timestamp |
 // |          | or no: a condition failed, or a tablet is not here     |                                 |
 // | wound    | a participant's leader: somebody older waits           |                                 |
+// | inquire  | the coordinator's leader: ParallelCommits.swift        | its own prepare                 |
 // | resolve  | the coordinator's leader: commit or abort, to the rest | decide: timestamp, steps        |
 // | outcome  | the coordinator's leader: the same, to who asked       | decide                          |
 // | askSafe  | a region: to the leaders of what it wants to read      |                                 |
@@ -92,8 +93,12 @@ package struct CommitWait: Strategy {
   }
   /// What reads without writes see.
   package enum Reads: String, Sendable, CaseIterable { case strong, lease, stale }
+  /// What a SQL transaction's read of a row locks.
+  enum ReadLocks: String, Sendable, CaseIterable { case columns, rows }
 
   package let clock: Clocks
+  let readLocks: ReadLocks
+  let commitsInParallel: Bool
   package let reads: Reads
   package let shards: Int
   /// The most that a clock is believed to be off.
@@ -135,6 +140,13 @@ package struct CommitWait: Strategy {
       "staleness", default: .seconds(10), in: .milliseconds(1)...Duration.seconds(3_600),
       "with reads: stale, the age of the snapshot")
     self.staleness = reads == .stale ? staleness : .zero
+    readLocks = options.choice(
+      "read-locks", default: .columns, "what a SQL transaction locks in a row that it only reads")
+    commitsInParallel = options.flag(
+      "parallel-commits", default: false,
+      "with clock: hybrid, whether a SQL transaction on several shards commits in one round of consensus"
+    )
+    options.needs("parallel-commits", clock == .hybrid || !commitsInParallel, "clock: hybrid")
     leaders = Self.leaders(&options)
     shards = leaders == .homes ? max(1, options.topology.count) : stated
     let count: Int? = options.integer(

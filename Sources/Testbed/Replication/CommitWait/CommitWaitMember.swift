@@ -280,6 +280,8 @@ extension CommitWait {
       case .vote(let vote): count(vote, &node)
       case .wound(let id, let coordinator, let participant):
         hearWound(id, coordinator, from: participant, &node)
+      case .inquire(let id, let coordinator, let participant):
+        answerInquiry(about: id, from: coordinator, at: participant, &node)
       case .resolve(let id, let verdict, let participant): resolve(id, verdict, participant, &node)
       case .lock(let request): lock(request, for: sender, &node)
       case .unlock(let id, let shard): unlock(id, at: shard, &node)

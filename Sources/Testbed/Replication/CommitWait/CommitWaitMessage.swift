@@ -17,6 +17,7 @@ extension CommitWait {
       indirect case begin(Begin)
       case vote(Vote)
       case wound(Request.ID, coordinator: Int, participant: Int)
+      case inquire(Request.ID, coordinator: Int, participant: Int)
       case resolve(Request.ID, Verdict, participant: Int)
       case outcome(Request.ID, Verdict)
       /// Have the shard's log go beyond a timestamp; with an entry of its own for this read if clocks
@@ -75,7 +76,7 @@ extension CommitWait {
       case .begin(let begin): begin.shard
       case .vote(let vote): vote.coordinator
       case .wound(_, let coordinator, _): coordinator
-      case .resolve(_, _, let participant): participant
+      case .resolve(_, _, let participant), .inquire(_, _, let participant): participant
       case .askSafe(let shard, _, _): shard
       case .depart(_, let from, _): from
       case .handOver(let tablet): tablet.to
@@ -90,6 +91,7 @@ extension CommitWait {
       case .vote(let vote):
         "\(vote.isYes ? "prepared" : "refused") \(vote.id.number) at shard \(vote.participant)"
       case .wound(let id, let coordinator, _): "wound \(id.number) of shard \(coordinator)"
+      case .inquire(let id, _, let participant): "prepared? \(id.number) at shard \(participant)"
       case .resolve(let id, let verdict, let participant):
         "\(verdict.label) \(id.number), to shard \(participant)"
       case .outcome(let id, let verdict): "\(verdict.label) \(id.number), to its region"
@@ -111,9 +113,9 @@ extension CommitWait {
       case .raft(_, let message): message.bytes + 16
       case .begin(let begin): begin.steps.reduce(96) { $0 + $1.rowCount * 24 }
       case .handOver(let tablet): tablet.rows.reduce(64) { $0 + 8 * $1.count }
-      case .lock(let request): 64 + 24 * (request.offer?.steps ?? request.locks).count
+      case .lock(let request): 64 + 24 * (request.offer?.steps.count ?? request.locks.count)
       case .vote, .wound, .resolve, .outcome, .askSafe, .askLease, .leased, .depart: 64
-      case .locked, .unlock, .lostLocks: 64
+      case .locked, .unlock, .lostLocks, .inquire: 64
       }
     }
   }
@@ -135,7 +137,7 @@ extension CommitWait.Message {
     case .begin, .resolve, .handOver: .apply(1)
     case .vote, .wound, .outcome, .askSafe, .askLease, .leased, .depart: .apply(0)
     case .lock(let request): .apply(request.offer == nil ? 0 : 1)
-    case .locked, .unlock, .lostLocks: .apply(0)
+    case .locked, .unlock, .lostLocks, .inquire: .apply(0)
     }
   }
 }

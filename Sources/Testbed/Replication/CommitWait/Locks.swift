@@ -18,17 +18,22 @@ extension CommitWait {
     }
   }
 
-  /// The ways in which a transaction locks one key.
-  private struct LockModes: OptionSet {
-    let rawValue: UInt8
+  /// A lock on one key, or on a part of the data behind it.
+  struct Lock: Hashable, Codable {
+    enum Mode: UInt8, Codable {
+      case read, write
+      /// A write to a row of a span. It conflicts with reads of the span, and not with other intentions.
+      case intention
+    }
 
-    static let read: LockModes = LockModes(rawValue: 1)
-    static let write: LockModes = LockModes(rawValue: 2)
-    /// A predicate's intention lock conflicts with every lock except another intention lock.
-    static let intention: LockModes = LockModes(rawValue: 4)
+    let key: Key
+    let mode: Mode
+    var extent: LockExtent = .whole
 
-    func conflicts(with other: LockModes) -> Bool {
-      self != other || (self != .read && self != .intention)
+    /// Two writers of a row exclude each other, whatever their columns are.
+    func conflicts(with other: Lock) -> Bool {
+      guard key == other.key else { return false }
+      return mode == other.mode ? mode == .write : extent.overlaps(other.extent)
     }
   }
 
@@ -36,8 +41,8 @@ extension CommitWait {
   struct Claim {
     let id: Request.ID
     let age: Age
-    /// Each key once, in ascending order.
-    private var locks: [(key: Key, modes: LockModes)] = []
+    /// In the order of their keys. Each key has each mode at most once.
+    private var locks: [Lock] = []
     /// A tablet as a whole, for its move.
     private var moving: (tablet: Int, of: Tablets)?
     fileprivate var summary: Summary = Summary()
@@ -56,25 +61,33 @@ extension CommitWait {
       }
     }
 
+    /// Claims all the data of some steps' keys.
     init(_ id: Request.ID, _ age: Age, _ steps: [Operation]) {
+      var locks: [Lock] = []
+      for step in steps {
+        let mode: Lock.Mode = step.isIntentionLock ? .intention : step.isReadOnly ? .read : .write
+        for key in step.keys { locks.append(Lock(key: key, mode: mode)) }
+      }
+      self.init(id, age, locks: locks)
+    }
+
+    init(_ id: Request.ID, _ age: Age, locks wanted: [Lock]) {
       self.id = id
       self.age = age
-      for step in steps {
-        let mode: LockModes = step.isIntentionLock ? .intention : step.isReadOnly ? .read : .write
-        for key in step.keys {
-          locks.append((key, mode))
-          let bit: UInt64 = 1 << (key.magnitude % 61)
-          switch mode {
-          case .read: summary.read |= bit
-          case .write: summary.written |= bit
-          default: summary.intended |= bit
-          }
+      for lock in wanted {
+        let bit: UInt64 = 1 << (lock.key.magnitude % 61)
+        switch lock.mode {
+        case .read: summary.read |= bit
+        case .write: summary.written |= bit
+        case .intention: summary.intended |= bit
         }
       }
+      locks = wanted
       guard locks.count > 1 else { return }
-      locks = locks.sorted { $0.key < $1.key }.reduce(into: []) { merged, lock in
-        if merged.last?.key == lock.key {
-          merged[merged.count - 1].modes.formUnion(lock.modes)
+      locks.sort { ($0.key, $0.mode.rawValue) < ($1.key, $1.mode.rawValue) }
+      locks = locks.reduce(into: []) { merged, lock in
+        if let last = merged.last, last.key == lock.key, last.mode == lock.mode {
+          merged[merged.count - 1].extent = last.extent.union(lock.extent)
         } else {
           merged.append(lock)
         }
@@ -89,7 +102,7 @@ extension CommitWait {
     }
 
     fileprivate func forEachWrittenKey(_ body: (Int64) -> Void) {
-      for lock in locks where lock.modes.contains(.write) { body(Int64(lock.key)) }
+      for lock in locks where lock.mode == .write { body(Int64(lock.key)) }
     }
 
     /// Whether both cannot hold their keys at once.
@@ -99,9 +112,10 @@ extension CommitWait {
       for lock in locks {
         while place < other.locks.count, other.locks[place].key < lock.key { place += 1 }
         guard place < other.locks.count else { break }
-        if other.locks[place].key == lock.key, lock.modes.conflicts(with: other.locks[place].modes)
-        {
-          return true
+        var same: Int = place
+        while same < other.locks.count, other.locks[same].key == lock.key {
+          if lock.conflicts(with: other.locks[same]) { return true }
+          same += 1
         }
       }
       return moves(other) || other.moves(self)

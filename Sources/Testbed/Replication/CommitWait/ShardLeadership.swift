@@ -55,6 +55,9 @@ extension CommitWait {
     var promised: Int64 = 0
     var toldAt = Instant.zero
 
+    /// A call is logged as its client sent it, so that the search for lost writes recognizes it.
+    var loggedSteps: [Operation] { call.map { steps + [$0] } ?? steps }
+
     init(_ id: Request.ID, _ phase: Phase, coordinator: Int, since: Instant) {
       self.id = id
       self.phase = phase
@@ -91,7 +94,9 @@ extension CommitWait {
       self.term = term
       given = Machine.newest(shardStore)
       for prepared in Machine.prepared(shardStore) {
-        var work = Work(prepared.id, .prepared, coordinator: prepared.coordinator, since: now)
+        var work = Work(prepared.id, .prepared, coordinator: prepared.roles.coordinator, since: now)
+        work.participants = prepared.roles.participants
+        work.call = prepared.call
         work.steps = prepared.steps
         work.promised = prepared.timestamp
         works[IntegerKey(prepared.id.number)] = work
@@ -244,6 +249,10 @@ extension CommitWait.Member {
       case .prepared where now - work.toldAt > plan.common.electionTimeout:
         node.tally(.retransmissions)
         sendVote(work.id, of: shard, &node)
+        for participant in work.participants
+        where work.isStaged(at: shard) && work.votes[participant] == nil {
+          inquire(about: work.id, of: participant, for: shard, &node)
+        }
       default: break
       }
     }

@@ -11,7 +11,7 @@ extension CommitWait {
     /// No later record has a timestamp up to this one: reads up to it may go ahead.
     case tick = 1
     /// A participant's promise: it keeps its locks until it hears from the coordinator; `extra` is
-    /// the coordinator's shard.
+    /// a `Roles`. The promise of a coordinator has the call too.
     case prepare = 2
     /// A coordinator's decision, with its own part; timestamp 0: aborted, `extra` says why. For a SQL transaction, the
     /// call follows that part.
@@ -39,12 +39,37 @@ extension CommitWait {
     case aborted(Reason)
   }
 
+  /// The shards of a transaction, as a promise records them.
+  struct Roles {
+    /// The most shards that `packed` can name as participants.
+    static let mostShards: Int = 55
+
+    let coordinator: Int
+    /// Empty, except in the promise of the coordinator.
+    let participants: [Int]
+
+    init(coordinator: Int, participants: [Int]) {
+      self.coordinator = coordinator
+      self.participants = participants
+    }
+
+    /// The low byte has the coordinator. Each further bit stands for one shard.
+    init(packed: Int64) {
+      coordinator = Int(packed & 0xff)
+      participants =
+        packed >> 8 == 0 ? [] : (0..<Self.mostShards).filter { packed >> (8 + $0) & 1 == 1 }
+    }
+
+    var packed: Int64 { participants.reduce(Int64(coordinator)) { $0 | 1 << (8 + $1) } }
+  }
+
   /// A transaction that a shard has promised to commit if its coordinator says so.
   struct Prepared {
     let id: Request.ID
     let timestamp: Int64
-    let coordinator: Int
+    let roles: Roles
     let steps: [Operation]
+    let call: Operation?
   }
 
   struct Machine: RaftMachine {
@@ -67,15 +92,14 @@ extension CommitWait {
         Self.advance(to: record.timestamp, store)
       case .decide:
         guard Self.verdict(on: id, store) == nil else { return }
+        Self.forgetPromise(of: id, store)
         guard let steps = record.operation?.steps, steps.last?.isCall == true else {
           return Self.settle(record, record.operation, store)
         }
         Self.settle(record, .transaction(steps.dropLast()), store)
       case .resolve:
         guard let prepared = Self.prepared(id.number, store) else { return }
-        for row in store.rows(Tables.prepared, prefix: [id.number]) {
-          store.delete(Tables.prepared, [row[0], row[1]])
-        }
+        Self.forgetPromise(of: id, store)
         // A commit is never older than the prepares that it counted. A newer prepare comes from a copy of
         // the request that followed a moved tablet, and the tablet already has its writes.
         let isCopy = prepared.timestamp > record.timestamp
@@ -84,6 +108,12 @@ extension CommitWait {
       case .arrive: arrive(record, store)
       case .clear: clear(record, store)
       case nil: break
+      }
+    }
+
+    private static func forgetPromise(of id: Request.ID, _ store: any Store) {
+      for row in store.rows(Tables.prepared, prefix: [id.number]) {
+        store.delete(Tables.prepared, [row[0], row[1]])
       }
     }
 
@@ -133,9 +163,11 @@ extension CommitWait {
       guard let first = rows.first,
         case .transaction(let steps) = Operation(rows: rows.map { $0[5...] })
       else { return nil }
+      let call: Operation? = steps.last?.isCall == true ? steps.last : nil
       return Prepared(
         id: Request.ID(number: number, client: UInt32(truncatingIfNeeded: first[2])),
-        timestamp: first[3], coordinator: Int(first[4]), steps: steps)
+        timestamp: first[3], roles: Roles(packed: first[4]),
+        steps: call == nil ? steps : steps.dropLast(), call: call)
     }
 
     /// All that are prepared, oldest request first.

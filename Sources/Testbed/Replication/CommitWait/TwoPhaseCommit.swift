@@ -65,7 +65,8 @@ extension CommitWait.Member {
     guard work.phase == .queued else { return }
     let objection: CommitWait.Reason? =
       work.hasLostLocks ? .aborted : objection(to: work.steps, shard)
-    if work.coordinator == shard {
+    let isCoordinator: Bool = work.coordinator == shard
+    if isCoordinator, objection != nil || !stages(work) {
       work.phase = .collecting
       shards[shard].leadership?.works[IntegerKey(id.number)] = work
       if let objection {
@@ -85,9 +86,9 @@ extension CommitWait.Member {
     work.phase = .preparing
     work.promised = timestamp
     shards[shard].leadership?.works[IntegerKey(id.number)] = work
-    log(
-      .prepare, id, timestamp, extra: Int64(work.coordinator), .transaction(work.steps), shard,
-      &node)
+    let roles: CommitWait.Roles = CommitWait.Roles(
+      coordinator: work.coordinator, participants: isCoordinator ? work.participants : [])
+    log(.prepare, id, timestamp, extra: roles.packed, .transaction(work.loggedSteps), shard, &node)
   }
 
   /// Why these steps cannot be carried out on a shard: a tablet has moved, or a condition fails.
@@ -132,6 +133,8 @@ extension CommitWait.Member {
     let promise: (timestamp: Int64, steps: Int)
     switch vote.answer {
     case .promise(let timestamp, let steps): promise = (timestamp, steps)
+    case .no where shards[shard].work(vote.id)?.isStaged(at: shard) == true:
+      return inquire(about: vote.id, of: vote.participant, for: shard, &node)
     case .no(let reason):
       abort(vote.id, reason, at: shard, &node)
       return
@@ -139,8 +142,9 @@ extension CommitWait.Member {
     var work =
       shards[shard].work(vote.id)
       ?? Work(vote.id, .announced, coordinator: shard, since: node.now)
-    work.votes[vote.participant] = promise
+    if vote.participant != shard { work.votes[vote.participant] = promise }
     shards[shard].leadership?.works[IntegerKey(vote.id.number)] = work
+    if work.isStaged(at: shard) { return commitIfPromised(work, at: shard, &node) }
     decideIfVoted(vote.id, at: shard, &node)
   }
 
@@ -179,9 +183,7 @@ extension CommitWait.Member {
     guard let timestamp = shards[shard].leadership?.give(atLeast: floor) else { return }
     work.phase = .deciding
     shards[shard].leadership?.works[IntegerKey(id.number)] = work
-    // A call is logged as its client sent it, so that the search for lost writes recognizes it.
-    let steps: [Operation] = work.call.map { work.steps + [$0] } ?? work.steps
-    log(.decide, id, timestamp, .transaction(steps), shard, &node)
+    log(.decide, id, timestamp, .transaction(work.loggedSteps), shard, &node)
   }
 
   /// Decides that a transaction is aborted, unless it is decided. On disk before anybody hears it,
@@ -257,6 +259,9 @@ extension CommitWait.Member {
     _ id: Request.ID, _ verdict: Verdict, _ shard: Int, _ node: inout Node<Message>
   ) {
     guard let work = shards[shard].work(id) else { return }
+    if work.isStaged(at: shard), case .aborted = verdict {
+      return abortStaged(id, at: shard, &node)
+    }
     switch work.phase {
     case .holding, .queued: drop(id, at: shard, &node)
     case .preparing, .prepared:

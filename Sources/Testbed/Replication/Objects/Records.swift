@@ -65,7 +65,7 @@ extension CommitWait.Message {
     case .handOver(let tablet): tablet.rows.count
     case .vote, .wound, .resolve, .outcome, .askSafe, .askLease, .leased, .depart: 0
     case .lock(let request): request.offer?.steps.reduce(0) { $0 + $1.recordsWritten } ?? 0
-    case .locked, .unlock, .lostLocks: 0
+    case .locked, .unlock, .lostLocks, .inquire: 0
     }
   }
 }

@@ -21,10 +21,17 @@ package struct DataAccess: Sendable, Hashable {
   package let kind: Kind
   /// For a scan or a search, the shards of the rows that it can find, a bit each.
   package let homes: UInt64
+  package var extent: LockExtent
 
-  package init(_ kind: Kind, in table: Int, homes: UInt64 = .max) {
-    (self.kind, self.table, self.homes) = (kind, table, homes)
+  package init(_ kind: Kind, in table: Int, homes: UInt64 = .max, extent: LockExtent = .whole) {
+    self.kind = kind
+    self.table = table
+    self.homes = homes
+    self.extent = extent
   }
+
+  /// The same access to all columns and values.
+  package var whole: DataAccess { DataAccess(kind, in: table, homes: homes) }
 }
 
 /// The data that a strategy must obtain before a statement runs again.

@@ -30,6 +30,8 @@ package struct SQLOptions: Sendable {
   package var mergesByKey: Bool = false
   /// The number of shards that hold locks.
   package var shards: Int = 1
+  /// Whether a read lock on a shard covers only the columns that its transaction reads.
+  package var locksColumns: Bool = false
   package var sequences: Sequences = .replicated
   /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
   package var leavesSequenceGaps: Bool = false

@@ -22,17 +22,18 @@ extension CommitWait {
 
 extension CommitWait.Member {
   /// Returns nil unless a call's first locks are those of rows in one shard.
-  func offer(_ execution: Execution, under locks: [Operation], of open: OpenCall)
+  func offer(_ execution: Execution, under locks: [Lock], of open: OpenCall)
     -> CommitWait.CommitOffer?
   {
-    let keys: [Key] = locks.map { $0.keys[0] }
-    let searchesSpan: Bool = locks.contains { $0.isReadOnly && $0.keys[0].isPredicate }
+    let keys: [Key] = locks.map(\.key)
+    let searchesSpan: Bool = locks.contains { $0.mode == .read && $0.key.isPredicate }
     guard open.round == 0, !searchesSpan, let shard = keys.first.map(newestShard),
       keys.allSatisfy({ newestShard(of: $0) == shard })
     else { return nil }
     return CommitWait.CommitOffer(
       term: shards[shard].raft.term, steps: Self.steps(of: execution, under: locks),
-      versions: versions(ofRowsIn: locks, on: shard), call: open.request.operation)
+      versions: versions(ofRowsIn: locks.map(\.step).distinct, on: shard),
+      call: open.request.operation)
   }
 
   private func versions(ofRowsIn locks: [Operation], on shard: Int) -> [Int64?] {

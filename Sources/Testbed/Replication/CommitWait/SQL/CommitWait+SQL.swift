@@ -9,7 +9,7 @@ extension CommitWait: AuditableStrategy {
         .transactions,
         [
           "clock", "clock-uncertainty", "commit-wait", "leaders", "next-leaders", "shards",
-          "voters",
+          "parallel-commits", "read-locks", "voters",
         ]
       ),
       (.staleness, ["staleness"]),
@@ -25,6 +25,7 @@ extension CommitWait: AuditableStrategy {
     options.pinsSequenceValues = true
     options.registerTables = (0..<shards).map { Tables.tables(of: $0)[0].ordinal }
     options.shards = shards
+    options.locksColumns = readLocks == .columns
     options.transactions = TransactionRules(.shardLocks)
     return options
   }

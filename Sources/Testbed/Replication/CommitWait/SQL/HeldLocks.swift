@@ -16,7 +16,7 @@ extension CommitWait {
     let round: Int
     /// Nil until the shard has granted a lock.
     let token: LockToken?
-    let locks: [Operation]
+    let locks: [Lock]
     let offer: CommitOffer?
   }
 
@@ -43,13 +43,14 @@ extension CommitWait {
 
 extension CommitWait.Member {
   /// Asks for those of some locks that a transaction lacks. Returns false if it has them all.
-  mutating func ask(for wanted: [Operation], _ id: Request.ID, _ node: inout Node<Message>) -> Bool
+  mutating func ask(for wanted: [CommitWait.Lock], _ id: Request.ID, _ node: inout Node<Message>)
+    -> Bool
   {
     guard var open = calls.removeValue(forKey: id) else { return false }
-    let new: [Operation] = open.add(wanted)
+    let new: [CommitWait.Lock] = open.add(wanted)
     for lock in new {
-      let key: IntegerKey = IntegerKey(Int64(lock.keys[0]))
-      let shard: Int = open.owners[key] ?? newestShard(of: lock.keys[0])
+      let key: IntegerKey = IntegerKey(Int64(lock.key))
+      let shard: Int = open.owners[key] ?? newestShard(of: lock.key)
       open.owners[key] = shard
       open.ungranted[shard, default: []].append(lock)
     }
@@ -74,7 +75,7 @@ extension CommitWait.Member {
     of id: Request.ID, to shard: Int, _ node: inout Node<Message>
   ) {
     guard let open = calls[id] else { return }
-    let locks: [Operation] = open.ungranted[shard] ?? []
+    let locks: [CommitWait.Lock] = open.ungranted[shard] ?? []
     let request = CommitWait.LockRequest(
       id: id, age: open.age, shard: shard, round: locks.isEmpty ? 0 : open.round,
       token: open.grants[shard]?.token, locks: locks, offer: open.offered?.commit)
@@ -149,7 +150,7 @@ extension CommitWait.Member {
     work.lockToken = work.lockToken ?? shards[shard].leadership?.newLockToken()
     if isNew {
       work.lockRound = request.round
-      work.steps = request.locks
+      work.steps = request.locks.map(\.step).distinct
       work.isGranted = false
     }
     if let offer = request.offer, offer.term == shards[shard].raft.term,
@@ -163,7 +164,7 @@ extension CommitWait.Member {
       return
     }
     shards[shard].leadership?.locks.occupancy = node.occupancy
-    let claim: CommitWait.Claim = CommitWait.Claim(id, request.age, request.locks)
+    let claim: CommitWait.Claim = CommitWait.Claim(id, request.age, locks: request.locks)
     if shards[shard].leadership?.locks.request(claim) == true { grantLocks(id, at: shard, &node) }
     wound(shard, &node)
   }

@@ -4,6 +4,7 @@
 // A row is locked by its register's key. A span, which is a table or the entries of an index that start with some values, has a
 // reserved key in every tablet. A search takes a shared lock on that key in the tablets that can have its rows. A write takes an
 // intention lock on it in its own row's tablet. Intention locks conflict with shared locks, but not with each other.
+// The extent of a lock narrows it to a range of the span, or to some columns.
 
 import Histories
 import Simulation
@@ -20,18 +21,31 @@ extension Operation {
   }
 }
 
-extension CommitWait.Tablets {
-  /// Returns the steps that take the locks of some accesses.
-  func locks(for accesses: [DataAccess]) -> [Operation] { accesses.flatMap(locks).distinct }
+extension CommitWait.Lock {
+  /// The step that stands for the lock in a commit. A new leader that finds it in the log locks the whole key.
+  ///
+  /// A removal changes no register. At commit it adds a version of its key, which a hybrid clock's uncertainty check finds.
+  var step: Operation { mode == .read ? .read(key, .register) : .remove(key, 0) }
+}
 
-  private func locks(for access: DataAccess) -> [Operation] {
-    switch access.kind {
-    case .read(let row): [Self.sharedLock(row)]
-    case .write(let row): [row, key(ofSpan: access.table, beside: row)].map(Self.writeLock)
-    case .scan: sharedLocks(onSpan: access.table, in: access.homes)
-    case .searchIndex(let hash): sharedLocks(onSpan: Self.span(hash), in: access.homes)
+extension CommitWait.Tablets {
+  typealias Lock = CommitWait.Lock
+
+  func locks(for accesses: [DataAccess]) -> [Lock] { accesses.flatMap(locks).distinct }
+
+  private func locks(for access: DataAccess) -> [Lock] {
+    func lock(_ key: Key, _ mode: Lock.Mode) -> Lock {
+      Lock(key: key, mode: mode, extent: access.extent)
+    }
+    return switch access.kind {
+    case .read(let row): [lock(row, .read)]
+    case .write(let row):
+      [lock(row, .write), lock(key(ofSpan: access.table, beside: row), .intention)]
+    case .scan: keys(ofSpan: access.table, in: access.homes).map { lock($0, .read) }
+    case .searchIndex(let hash):
+      keys(ofSpan: Self.span(hash), in: access.homes).map { lock($0, .read) }
     case .changeIndex(let hash, let row):
-      [Self.writeLock(key(ofSpan: Self.span(hash), beside: row))]
+      [lock(key(ofSpan: Self.span(hash), beside: row), .intention)]
     }
   }
 
@@ -41,14 +55,9 @@ extension CommitWait.Tablets {
     return 1 << 20 + random.below(1 << 22)
   }
 
-  private static func sharedLock(_ key: Key) -> Operation { .read(key, .register) }
-
-  /// A removal changes no register. At commit it adds a version of its key, which a hybrid clock's uncertainty check finds.
-  private static func writeLock(_ key: Key) -> Operation { .remove(key, 0) }
-
-  private func sharedLocks(onSpan span: Int, in shards: UInt64) -> [Operation] {
+  private func keys(ofSpan span: Int, in shards: UInt64) -> [Key] {
     (0..<count).filter { shards >> firstShard(of: $0) & 1 == 1 }.map {
-      Self.sharedLock(key(ofSpan: span, inTablet: $0))
+      key(ofSpan: span, inTablet: $0)
     }
   }
 

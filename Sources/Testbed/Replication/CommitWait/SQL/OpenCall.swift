@@ -39,12 +39,12 @@ extension CommitWait {
     var stage: Stage = .idle
 
     /// The locks that it has asked for, in order, and the shard of each key.
-    var locks: [Operation] = []
+    var locks: [Lock] = []
     var owners: [IntegerKey: Int] = [:]
-    private var askedLocks: Set<Operation> = []
+    private var askedLocks: Set<Lock> = []
     /// The number of its last request for locks, and the shards that have yet to grant their part.
     var round: Int = 0
-    var ungranted: [Int: [Operation]] = [:]
+    var ungranted: [Int: [Lock]] = [:]
     /// By shard, the last grant.
     var grants: [Int: LockGrant] = [:]
     var sentAt: Instant = .zero
@@ -76,8 +76,8 @@ extension CommitWait {
     var lockedShards: [Int] { Set(grants.keys).union(ungranted.keys).sorted() }
 
     /// Returns those of some locks that it has not asked for before, and counts them as asked.
-    mutating func add(_ wanted: [Operation]) -> [Operation] {
-      let new: [Operation] = wanted.filter { askedLocks.insert($0).inserted }
+    mutating func add(_ wanted: [Lock]) -> [Lock] {
+      let new: [Lock] = wanted.filter { askedLocks.insert($0).inserted }
       locks += new
       return new
     }

@@ -13,6 +13,7 @@ import Histories
 import Simulation
 
 extension CommitWait.Member: StatementHost {
+  typealias Lock = CommitWait.Lock
   typealias OpenCall = CommitWait.OpenCall
 
   /// Handles a client's request.
@@ -80,8 +81,10 @@ extension CommitWait.Member: StatementHost {
     _ needs: StatementNeeds, for id: Request.ID, _ node: inout Node<Message>
   ) {
     guard calls[id]?.stage == .idle else { return }
-    let locks: [Operation] = plan.tablets.locks(for: needs.accesses)
-    guard needs.areLocks else { return askForSnapshot(of: locks.flatMap(\.keys), for: id, &node) }
+    let locks: [Lock] = plan.tablets.locks(for: needs.accesses)
+    guard needs.areLocks else {
+      return askForSnapshot(of: locks.map(\.key).distinct, for: id, &node)
+    }
     if !ask(for: locks, id, &node) { proceed(id, &node) }
   }
 
@@ -104,7 +107,7 @@ extension CommitWait.Member: StatementHost {
 
   /// Runs a call on the local replicas, and returns its response and the locks that protect it.
   func execute(_ call: Call, at timestamp: Int64) -> (
-    execution: Execution, outcome: Outcome, locks: [Operation]
+    execution: Execution, outcome: Outcome, locks: [Lock]
   ) {
     let snapshot: CommitWait.SQLSnapshot = view(at: timestamp)
     guard let sql = snapshot.sql else { preconditionFailure("a call needs a SQL engine") }
@@ -120,7 +123,7 @@ extension CommitWait.Member: StatementHost {
     guard execution.failure == nil else {
       // A violated constraint can depend on any row, so a snapshot confirms it in place of locks.
       releaseLocks(of: id, &node)
-      return askForSnapshot(of: locks.flatMap(\.keys), for: id, &node)
+      return askForSnapshot(of: locks.map(\.key).distinct, for: id, &node)
     }
     let offer: CommitWait.CommitOffer? = offer(execution, under: locks, of: open)
     calls[id]?.offered = offer.map { ($0, outcome) }
@@ -128,7 +131,7 @@ extension CommitWait.Member: StatementHost {
   }
 
   /// Starts the next attempt of a call that runs whole, with the locks that it is likely to need.
-  mutating func restart(_ id: Request.ID, locking locks: [Operation], _ node: inout Node<Message>) {
+  mutating func restart(_ id: Request.ID, locking locks: [Lock], _ node: inout Node<Message>) {
     guard let old = calls[id] else { return }
     guard old.attempt + 1 < OpenCall.mostAttempts else {
       return end(id, with: .fail(.aborted), &node)
@@ -143,9 +146,9 @@ extension CommitWait.Member: StatementHost {
   // MARK: Endings
 
   /// Returns the steps of a commit. A write stands for its row's lock.
-  static func steps(of execution: Execution, under locks: [Operation]) -> [Operation] {
+  static func steps(of execution: Execution, under locks: [Lock]) -> [Operation] {
     let written: Set<Key> = Set(execution.writes.map(\.key))
-    return locks.filter { !written.contains($0.keys[0]) }
+    return locks.filter { !written.contains($0.key) }.map(\.step).distinct
       + execution.writes.map { .write($0.key, $0.value) }
   }
 
@@ -154,7 +157,7 @@ extension CommitWait.Member: StatementHost {
   ) {
     guard let open = calls[id], !open.locks.isEmpty else { return end(id, with: outcome, &node) }
     let steps: [Operation] = Self.steps(of: execution, under: open.locks)
-    let firstKey: Key = execution.writes.first?.key ?? open.locks[0].keys[0]
+    let firstKey: Key = execution.writes.first?.key ?? open.locks[0].key
     guard let coordinator = open.owners[IntegerKey(Int64(firstKey))] else {
       preconditionFailure("a transaction writes only the rows that it has locked")
     }

@@ -32,7 +32,7 @@ extension CommitWait.Member {
       let trial = execute(open.call, at: timestamp)
       let mustWrite: Bool = !open.call.isReadOnly && trial.execution.failure == nil
       if mustWrite { return restart(id, locking: trial.locks, &node) }
-      needed += trial.locks.flatMap(\.keys)
+      needed += trial.locks.map(\.key)
       outcome = trial.outcome
     }
     let keys: [Key] = (safeKeys + needed).distinct
