@@ -90,44 +90,18 @@ import Testing
     }
   }
 
-  /// The seeds of the schedules that differ, by their cause.
-  private static let postgreSQLDifferences: [String: [Int]] = [
-    "ROLLBACK TO does not recover from a serialization failure": [3, 470],
-    "a write that ROLLBACK TO undoes causes another serialization failure": [202, 262],
-    "a duplicate key is reported as a serialization failure": [446],
-  ]
-  private static let mySQLDifferences: [String: [Int]] = [
-    "a search with LIMIT locks its whole span": [
-      17, 30, 34, 38, 167, 301, 354, 434, 442, 455,
-    ],
-    "a check of a unique column waits for any lock on the other row": [49, 75],
-    "a search takes a weaker lock, or none, on a row that it examines but does not return": [
-      4, 33, 86, 113, 127, 137, 147, 148, 164, 197, 262, 270, 302, 368, 372, 401, 416, 462,
-    ],
-    "a span does not reach the next entry of its index": [11, 95, 175, 229, 249, 371],
-    "a search that waits has not locked the earlier rows": [178, 342, 411, 438, 463],
-    "at read committed, a duplicate key takes no lock": [132, 316],
-    "the choice of a deadlock's victim ignores its locks": [100, 131, 216, 295, 346, 468],
-    "a statement does not wait where MySQL does, for a cause that is not known": [209, 347],
-    "a unique key is checked before a foreign key": [478],
-  ]
-
-  private func check(_ replay: Replay, except known: [String: [Int]] = [:]) throws {
+  private func check(_ replay: Replay) throws {
     let found = try replay.differences()
-    if let cause = known.first(where: { $0.value.contains(Int(replay.recorded.name) ?? 0) })?.key {
-      #expect(!found.isEmpty, "It agrees, but is listed under: \(cause)")
-    } else {
-      #expect(found.isEmpty, "\(found)")
-    }
+    #expect(found.isEmpty, "\(found)")
   }
 
   @Test(arguments: SampleSize.cases(oneIn: 19, of: try replays("postgresql-schedules")))
   func equalsPostgreSQL(_ replay: Replay) throws {
-    try check(replay, except: Self.postgreSQLDifferences)
+    try check(replay)
   }
 
   @Test(arguments: SampleSize.cases(oneIn: 13, of: try replays("mysql-schedules")))
-  func equalsMySQL(_ replay: Replay) throws { try check(replay, except: Self.mySQLDifferences) }
+  func equalsMySQL(_ replay: Replay) throws { try check(replay) }
 
   @Test(arguments: try replays("galera-races"))
   func equalsGalera(_ replay: Replay) throws { try check(replay) }

@@ -7,6 +7,8 @@ import Simulation
 struct Lock: Equatable {
   enum Resource: Hashable {
     case row(Key)
+    /// An entry of one of InnoDB's secondary indexes.
+    case entry(hash: Int)
     case table(Int)
     /// All tables of a region. DDL takes it exclusively.
     case schema
@@ -15,6 +17,13 @@ struct Lock: Equatable {
 
   let resource: Resource
   let mode: LockMode
+
+  var isOnEntry: Bool {
+    switch resource {
+    case .row, .entry: true
+    case .table, .schema, .advisory: false
+    }
+  }
 }
 
 /// The server process of one connection, or the one that applies another region's transactions.
@@ -50,9 +59,14 @@ final class LockTable {
   private(set) var waiters: [Backend] = []
   var runnable: ArraySlice<LockWaiter> = []
 
+  /// Whether every lock has a strict queue, as in InnoDB. A waiter then gets a row's lock at the moment of its release.
+  private let hasStrictQueues: Bool
+
+  init(hasStrictQueues: Bool) { self.hasStrictQueues = hasStrictQueues }
+
   deinit { for waiter in waiters { waiter.wait = nil } }
 
-  /// Returns the backend that prevents a lock. A lock of a row can be taken past its waiters, and other locks cannot.
+  /// Returns the backend that prevents a lock. Without strict queues, a lock of a row can be taken past its waiters.
   func obstacle(to lock: Lock, for backend: Backend) -> (blocker: Backend, isQueued: Bool)? {
     let all: [(backend: Backend, mode: LockMode)] = holders[lock.resource] ?? []
     if let holder = all.first(where: {
@@ -60,12 +74,33 @@ final class LockTable {
     }) {
       return (holder.backend, false)
     }
+    if hasStrictQueues { return waiter(aheadOf: backend, for: lock, all).map { ($0, true) } }
     if case .row = lock.resource { return nil }
     guard !backend.jumpsQueue, !all.contains(where: { $0.backend === backend }) else { return nil }
     return waiters.prefix { $0 !== backend }.first { waiter in
       waiter.wait?.lock.map { $0.resource == lock.resource && $0.mode.conflicts(with: lock.mode) }
         == true
     }.map { ($0, true) }
+  }
+
+  /// In a strict queue, a backend passes only those that wait for its own lock.
+  private func waiter(
+    aheadOf backend: Backend, for lock: Lock, _ holders: [(backend: Backend, mode: LockMode)]
+  ) -> Backend? {
+    let hasPlace: Bool = backend.wait?.lock == lock
+    return waiters.prefix { !hasPlace || $0 !== backend }.first { waiter in
+      guard waiter !== backend, let wanted = waiter.wait?.lock, wanted.resource == lock.resource
+      else { return false }
+      return wanted.mode.conflicts(with: lock.mode)
+        && !holders.contains { $0.backend === backend && $0.mode.conflicts(with: wanted.mode) }
+    }
+  }
+
+  /// Whether a backend has a lock, or the exclusive one on the same resource.
+  func covers(_ lock: Lock, _ backend: Backend) -> Bool {
+    holders[lock.resource]?.contains {
+      $0.backend === backend && ($0.mode == lock.mode || $0.mode == .forUpdate)
+    } == true
   }
 
   func holds(_ lock: Lock, _ backend: Backend) -> Bool {
@@ -98,6 +133,11 @@ final class LockTable {
     wakeWaiters(for: backend)
   }
 
+  /// Takes back some of a backend's `locks`, and wakes nobody.
+  func withdraw(_ positions: Range<Int>, of backend: Backend) {
+    for position in positions.reversed() { remove(backend.locks.remove(at: position), of: backend) }
+  }
+
   /// Returns false if the connection does not have the lock.
   func release(_ lock: Lock, of backend: Backend) -> Bool {
     guard let index = backend.connectionLocks.lastIndex(of: lock) else { return false }
@@ -112,12 +152,16 @@ final class LockTable {
 
   // MARK: Waiting
 
-  /// A backend that waits already retains its place.
+  /// A backend that waits already retains its place. In a strict queue, it does that only for the same lock.
   func block(
     _ backend: Backend, behind obstacle: (blocker: Backend, isQueued: Bool), for lock: Lock?,
     at now: Instant
   ) {
-    if backend.wait == nil { waiters.append(backend) }
+    if backend.wait == nil {
+      waiters.append(backend)
+    } else if hasStrictQueues, backend.wait?.lock != lock {
+      waiters = waiters.filter { $0 !== backend } + [backend]
+    }
     backend.wait = Backend.Wait(
       blocker: obstacle.blocker, lock: lock, isQueued: obstacle.isQueued, since: now,
       start: backend.wait?.start ?? now)
@@ -141,7 +185,14 @@ final class LockTable {
   }
 
   private func wakeWaiters(for backend: Backend) {
-    for waiter in waiters where waiter.wait?.blocker === backend { wake(waiter) }
+    for waiter in waiters where waiter.wait?.blocker === backend {
+      if hasStrictQueues, let lock = waiter.wait?.lock, lock.isOnEntry,
+        obstacle(to: lock, for: waiter) == nil
+      {
+        grant(lock, to: waiter)
+      }
+      wake(waiter)
+    }
   }
 
   /// Returns the backends that wait for each other in a cycle through this one, or none.

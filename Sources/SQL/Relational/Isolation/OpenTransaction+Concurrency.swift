@@ -8,6 +8,7 @@ import Simulation
 
 extension OpenTransaction: SQLConcurrency {
   private var versions: RowVersions { region.versions }
+  var entryLocks: (any EntryLocking)? { nextKeyLocks }
 
   static func serializationFailure(_ cause: String) -> SQLFailure {
     SQLFailure("could not serialize access due to \(cause)", condition: .serialization)
@@ -27,14 +28,15 @@ extension OpenTransaction: SQLConcurrency {
       searchPolicy = policy ?? .wait
       return Self.lockedVersion
     }
-    guard level != .readCommitted else { return latestVersion() }
     // InnoDB takes its snapshot when a plain query first reads a table.
     if control == .innodb { return pinnedVersion ?? versions.current }
+    guard level != .readCommitted else { return latestVersion() }
     pinSnapshot()
     return pinnedVersion ?? 0
   }
 
   func latestVersion() -> Int {
+    guard nextKeyLocks == nil else { return Self.lockedVersion }
     guard !locksSpans else { return commandVersion(locking: .wait) }
     pinSnapshot()
     return Int(rememberingNumber { Int64(versions.current) })
@@ -61,7 +63,7 @@ extension OpenTransaction: SQLConcurrency {
       region.storage, region.storage.schema.tables[table]
     )
     let isValidated: Bool = control == .optimistic && level == .serializable && version != .max
-    if version == Self.lockedVersion || isValidated {
+    if version == Self.lockedVersion && nextKeyLocks == nil || isValidated {
       let span: Span = Span(of: table, model, matching: lookup, values)
       if control == .shardLocks {
         let found: [[SQLValue]] = try rows(of: table, matching: lookup, values)
@@ -127,7 +129,7 @@ extension OpenTransaction: SQLConcurrency {
 
   func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws {
     guard let serializable, !journal.isReplaying else { return }
-    region.conflicts.noteSearch(by: serializable, of: table, matching: lookup, values)
+    try region.conflicts.noteSearch(by: serializable, of: table, matching: lookup, values)
     try requireSerializable()
   }
 
@@ -140,8 +142,13 @@ extension OpenTransaction: SQLConcurrency {
       use(key)
     }
     guard let serializable else { return }
-    region.conflicts.note(change, by: serializable)
+    try region.conflicts.note(change, by: serializable)
     try requireSerializable()
+  }
+
+  func noteEntries(of change: SessionChange) throws {
+    guard let serializable, !journal.isReplaying else { return }
+    try region.conflicts.noteEntries(of: change, by: serializable)
   }
 
   /// The old version of a changed row is locked already.
@@ -149,7 +156,8 @@ extension OpenTransaction: SQLConcurrency {
     let table: Int = change.table
     switch control {
     case .shardLocks: try noteAccess(to: change, row)
-    case .innodb, .locking: _ = try claim(row, of: table, .wait)
+    case .innodb: return
+    case .locking: _ = try claim(row, of: table, .wait)
     case .optimistic:
       if let key = region.storage.key(ofRow: row, in: table) { validatedRows.append((key, table)) }
     case .postgresql, .autocommit:
@@ -162,9 +170,7 @@ extension OpenTransaction: SQLConcurrency {
   }
 
   func requireSerializable() throws {
-    if serializable?.isDoomed == true {
-      throw Self.serializationFailure("read/write dependencies among transactions")
-    }
+    if serializable?.isDoomed == true { throw ReadWriteConflicts.failure }
   }
 
   // MARK: Locks
@@ -212,8 +218,6 @@ extension OpenTransaction: SQLConcurrency {
     _ row: [SQLValue], of table: Int, readAt version: Int, _ mode: LockMode, _ policy: WaitPolicy
   ) throws -> LockedRow {
     let isExclusive: Bool = mode.conflicts(with: .forShare)
-    // InnoDB has only two modes, so a foreign key's check conflicts with every update of the parent.
-    let mode: LockMode = control == .innodb && mode == .forKeyShare ? .forShare : mode
     guard control != .shardLocks else {
       try noteAccess(locking: row, of: table, mode)
       return .unchanged
@@ -243,12 +247,12 @@ extension OpenTransaction: SQLConcurrency {
       }
       let present: [SQLValue] =
         try fate == nil ? row : model.row(from: region.engine.cache.row(newest).values)
-      func lockRow() throws -> Bool {
-        let lock: Lock = Lock(resource: .row(newest), mode: mode)
-        return try acquire(lock, policy, "row in relation \"\(model.name)\"")
-      }
-      guard try isExclusive ? claimStored(present, of: table, policy, locking: lockRow) : lockRow()
-      else { return .row(.gone) }
+      let isLocked: Bool =
+        try nextKeyLocks?.lock(present, of: table, isExclusive: isExclusive, policy)
+        ?? ((!isExclusive || claim(present, of: table, policy))
+          && acquire(
+            Lock(resource: .row(newest), mode: mode), policy, "row in relation \"\(model.name)\""))
+      guard isLocked else { return .row(.gone) }
       guard fate != nil else { return .row(.unchanged) }
       use(newest)
       return .row(.changed(present, version: versions.current))
@@ -333,15 +337,19 @@ extension OpenTransaction: SQLConcurrency {
 
   /// InnoDB retains its locks after a rollback to a savepoint, unless the savepoint precedes the first use of a table.
   func lockCount() -> Int {
-    let retainsLocks: Bool = control == .innodb && (hasSearched || !claimedRows.isEmpty)
+    let retainsLocks: Bool = nextKeyLocks.map { hasSearched || $0.writeCount > 0 } == true
     return Int(rememberingNumber { retainsLocks ? .max : Int64(backend.locks.count) })
   }
 
   func releaseLocks(after count: Int) {
     journal.hasEffects = true
     _ = rememberingNumber {
-      if control == .innodb, count != .max {
-        (spans, claimedRows, pinnedVersion, hasSearched) = (SpanSet(), [:], nil, false)
+      if let nextKeyLocks, count != .max {
+        nextKeyLocks.reset()
+        (pinnedVersion, hasSearched) = (nil, false)
+      }
+      if let serializable, let session {
+        region.conflicts.retain(session.changes, of: serializable)
       }
       region.locks.release(backend, after: count)
       return 0

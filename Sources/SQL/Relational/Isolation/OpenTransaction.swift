@@ -47,10 +47,8 @@ final class OpenTransaction {
   var spans: SpanSet = SpanSet()
   /// By table, the versions of rows that no other transaction's span may contain.
   var claimedRows: [Int: [[SQLValue]]] = [:]
-  /// Under InnoDB, the row that its statement waits to claim. Later searches queue behind it.
-  var queuedClaim: (table: Int, row: [SQLValue])?
-  /// Under InnoDB, the spans that its statement has locked since it started or resumed.
-  var newSpans: [Span] = []
+  /// Nil unless it follows InnoDB's rules.
+  private(set) var nextKeyLocks: NextKeyLocks?
   /// Whether it has searched any table.
   var hasSearched: Bool = false
   /// What a search of the running command does at another transaction's claim.
@@ -83,6 +81,7 @@ final class OpenTransaction {
       run.rows.database.startTime + run.rows.skips.time(of: call) / 1_000,
       TransactionTrace(region: region.engine.region)
     )
+    if control == .innodb { nextKeyLocks = NextKeyLocks(of: self) }
   }
 
   /// Runs its statements up to a position. The one after the last statement stands for the checks at commit.
@@ -147,8 +146,7 @@ final class OpenTransaction {
   func close() { (session, run) = (nil, nil) }
 
   func beginStatement(isRepeated: Bool) {
-    queuedClaim = nil
-    newSpans.removeAll(keepingCapacity: true)
+    nextKeyLocks?.beginStatement(isRepeated: isRepeated)
     if isRepeated {
       journal.rewind()
       fresh = freshAtStart
@@ -156,8 +154,7 @@ final class OpenTransaction {
       journal.clear()
       freshAtStart = fresh
     }
-    // A statement that locks its spans reads its rows anew, so its earlier reads are void.
-    if isRepeated, locksSpans { uses.removeSubrange(useCountAtStart...) }
+    if isRepeated, readsAnew { uses.removeSubrange(useCountAtStart...) }
     if !isRepeated { useCountAtStart = uses.count }
     guard control == .shardLocks else { return }
     // The statement can take another path on newer rows. Its sequence values are pinned, so it needs no journal.
@@ -179,10 +176,12 @@ final class OpenTransaction {
     if needs != nil { throw LockWait() }
   }
 
-  /// Asks a question about rows, unless the statement has had its answer before it waited. A statement that locks its spans
-  /// asks again, because the rows that it has read cannot have changed.
+  /// Whether a statement reads its rows anew after a wait. Those that it had locked cannot have changed.
+  private var readsAnew: Bool { locksSpans || nextKeyLocks != nil }
+
+  /// Asks a question about rows. Unless the statement reads anew, it gets the answer from before its wait.
   func remembering(_ ask: () throws -> StatementJournal.Answer) throws -> StatementJournal.Answer {
-    try locksSpans ? ask() : askingOnce(ask)
+    try readsAnew ? ask() : askingOnce(ask)
   }
 
   func askingOnce(_ ask: () throws -> StatementJournal.Answer) throws -> StatementJournal.Answer {

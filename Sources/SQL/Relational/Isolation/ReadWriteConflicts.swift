@@ -4,10 +4,15 @@
 // last transaction commits first. One transaction of each such structure fails, whether or not the cycle closes.
 
 import SQLExecution
+import SQLSyntax
 import SQLTypes
 
 /// The serializable transactions of one region.
 final class ReadWriteConflicts {
+  /// The values that a transaction has looked for in each list of a table's columns, each with the ranges that it has read.
+  /// No columns and no range stand for the whole table.
+  fileprivate typealias Searches = [[Int]: [[SQLValue]: [ValueRange?]]]
+
   /// The times are those of one counter.
   final class Member {
     fileprivate let snapshot: Int
@@ -17,9 +22,10 @@ final class ReadWriteConflicts {
     fileprivate var isReadOnly: Bool
     /// Whether it has failed, or must fail.
     fileprivate(set) var isDoomed: Bool = false
-    /// For each table, the values that it has looked for in each list of columns. No columns stand for the whole table.
-    fileprivate var searches: [Int: [[Int]: Set<[SQLValue]>]] = [:]
-    /// For each table, the old and the new versions of the rows that it has changed.
+    /// By table.
+    fileprivate var searches: [Int: Searches] = [:]
+    fileprivate var hasWritten: Bool = false
+    /// For each table that it has changed, the old versions of those rows, and the new ones that are in the indexes.
     fileprivate var rows: [Int: [[SQLValue]]] = [:]
     /// The transactions that missed its writes, and those whose writes it missed.
     fileprivate var readers: [Member] = []
@@ -31,6 +37,9 @@ final class ReadWriteConflicts {
 
     fileprivate func forget() { (searches, rows, readers, writers) = ([:], [:], [], []) }
   }
+
+  static let failure: SQLFailure = OpenTransaction.serializationFailure(
+    "read/write dependencies among transactions")
 
   private let schema: DatabaseSchema
   private let hasOneIndexPage: (_ table: Int) -> Bool
@@ -61,18 +70,22 @@ final class ReadWriteConflicts {
 
   func noteSearch(
     by reader: Member, of table: Int, matching lookup: RowLookup, _ values: [SQLValue]
-  ) {
+  ) throws {
     let places: [Int] = indexedTerms(of: lookup, in: schema.tables[table])
     let (columns, key): ([Int], [SQLValue]) = (
       places.map { lookup.terms[$0].columns[0] }, places.map { values[$0] }
     )
-    guard reader.searches[table, default: [:]][columns, default: []].insert(key).inserted else {
-      return
+    guard reader.searches[table]?[columns]?[key]?.contains(lookup.range) != true else { return }
+    let isScan: Bool = columns.isEmpty && lookup.range == nil
+    func finds(_ row: [SQLValue]) -> Bool {
+      columns.map { row[$0] } == key && lookup.range?.contains(row) != false
     }
-    for writer in rivals(of: reader)
-    where writer.rows[table]?.contains(where: { row in columns.map { row[$0] } == key }) == true {
-      addConflict(from: reader, to: writer)
+    for writer in rivals(of: reader) {
+      guard let rows = writer.rows[table], isScan || rows.contains(where: finds) else { continue }
+      try addConflict(from: reader, to: writer, foundBy: reader)
     }
+    reader.searches[table, default: [:]][columns, default: [:]][key, default: []].append(
+      lookup.range)
   }
 
   /// The terms of a lookup that an index serves. Without any, PostgreSQL scans and locks the whole table.
@@ -86,35 +99,64 @@ final class ReadWriteConflicts {
     return lookup.terms.firstIndex { leading.contains($0.columns[0]) }.map { [$0] } ?? []
   }
 
-  func note(_ change: SessionChange, by writer: Member) {
-    let (table, rows): (TableModel, [[SQLValue]]) = (
-      schema.tables[change.table], [change.before, change.after].compactMap(\.self)
-    )
-    writer.rows[change.table, default: []] += rows
+  /// A change meets the searches for its old row, and the scans of its table.
+  func note(_ change: SessionChange, by writer: Member) throws {
+    try note(change.before, in: change.table, by: writer) { $0[[]]?[[]]?.contains(nil) == true }
+  }
+
+  /// The new row of a change meets the searches of indexes.
+  func noteEntries(of change: SessionChange, by writer: Member) throws {
+    guard let new = change.after else { return }
+    let table: TableModel = schema.tables[change.table]
     // PostgreSQL locks the index pages that a search has read, so a new entry conflicts with searches for other values on its page.
     lazy var touchesAllSearches: Bool =
-      change.after != nil
-      && (change.before == nil
+      (change.before == nil
         || (table.indexedColumns + table.uniques.flatMap(\.lookup.columns)).contains {
-          rows[0][$0] != rows[1][$0]
+          change.before?[$0] != new[$0]
         })
       && hasOneIndexPage(change.table)
+    try note(new, in: change.table, by: writer) { _ in touchesAllSearches }
+  }
+
+  /// - Parameter meets: Whether the write meets a reader's searches whatever its row is.
+  private func note(
+    _ row: [SQLValue]?, in table: Int, by writer: Member,
+    meets: (Searches) -> Bool
+  ) throws {
+    func finds(_ columns: [Int], _ keys: [[SQLValue]: [ValueRange?]]) -> Bool {
+      guard let row, let ranges = keys[columns.map { row[$0] }] else { return false }
+      return ranges.contains { $0?.contains(row) != false }
+    }
     for reader in rivals(of: writer) {
-      guard let searches = reader.searches[change.table],
-        searches.contains(where: { columns, keys in
-          rows.contains { row in keys.contains(columns.map { row[$0] }) }
-        }) || touchesAllSearches
+      guard let searches = reader.searches[table],
+        searches.contains(where: finds) || meets(searches)
       else { continue }
-      addConflict(from: reader, to: writer)
+      try addConflict(from: reader, to: writer, foundBy: writer)
+    }
+    writer.rows[table, default: []] += row.map { [$0] } ?? []
+    writer.hasWritten = true
+  }
+
+  /// After a rollback to a savepoint, later searches meet only the remaining changes. The conflicts so far stay.
+  func retain(_ changes: [SessionChange], of writer: Member) {
+    writer.rows = [:]
+    for change in changes {
+      writer.rows[change.table, default: []] += [change.before, change.after].compactMap(\.self)
     }
   }
 
-  private func addConflict(from reader: Member, to writer: Member) {
-    guard !reader.writers.contains(where: { $0 === writer }) else { return }
+  /// If the conflict would doom the transaction that finds it, only that statement fails. A savepoint can catch the failure.
+  private func addConflict(from reader: Member, to writer: Member, foundBy finder: Member) throws {
+    guard !finder.isDoomed, !reader.writers.contains(where: { $0 === writer }) else { return }
     reader.writers.append(writer)
     writer.readers.append(reader)
     check(pivot: writer)
     check(pivot: reader)
+    guard finder.isDoomed else { return }
+    reader.writers.removeLast()
+    writer.readers.removeLast()
+    finder.isDoomed = false
+    throw Self.failure
   }
 
   /// Dooms the transaction in the middle of a dangerous structure, or the first one if that has committed.
@@ -132,7 +174,7 @@ final class ReadWriteConflicts {
   }
 
   func commit(_ member: Member) {
-    (member.commit, member.isReadOnly) = (tick(), member.rows.isEmpty)
+    (member.commit, member.isReadOnly) = (tick(), !member.hasWritten)
     for reader in member.readers { check(pivot: reader) }
   }
 

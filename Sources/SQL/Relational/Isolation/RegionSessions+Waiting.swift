@@ -3,6 +3,7 @@
 import Histories
 import SQLExecution
 import SQLSyntax
+import SQLTypes
 import Simulation
 
 extension RegionSessions {
@@ -58,7 +59,8 @@ extension RegionSessions {
 
   private func resolve(_ cycle: [Backend]) {
     guard let victim = victim(in: cycle) else { return }
-    if let queued = cycle.first(where: { $0.wait?.isQueued == true }) {
+    if isolation.control != .innodb, let queued = cycle.first(where: { $0.wait?.isQueued == true })
+    {
       queued.jumpsQueue = true
       return locks.wake(queued)
     }
@@ -76,8 +78,9 @@ extension RegionSessions {
       open.first { $0.backend === backend }
     }
     switch isolation.control {
-    // InnoDB rolls back the transaction that has changed the fewest rows.
-    case .innodb: return transactions.min { $0.changeCount < $1.changeCount }?.backend
+    // InnoDB rolls back the lightest transaction.
+    case .innodb:
+      return transactions.map { ($0.backend, $0.nextKeyLocks?.weight ?? 0) }.min { $0.1 < $1.1 }?.0
     // A call retains its number when it is retried, so the oldest call always gets through.
     case .locking: return transactions.max { $0.call.number < $1.call.number }?.backend
     case .postgresql, .shardLocks, .optimistic, .autocommit: return cycle.first
@@ -91,9 +94,10 @@ extension RegionSessions {
     engine.refresh()
     for (key, value) in registers where run.rows.isRow(Int64(key)) {
       guard let after = RowImage(packed: value) else { continue }
-      let write = (key: key, before: engine.cache.row(key), after: after)
+      let before: RowImage = engine.cache.row(key)
       // An index on an expression that fails for the row would stop a real applier too.
-      for holder in open where !holder.isCommitted && (try? holder.isInTheWay(of: write)) != false {
+      for holder in open
+      where !holder.isCommitted && (try? holder.isInTheWay(from: before, to: after)) != false {
         abortForConflict(holder)
       }
     }
@@ -164,7 +168,18 @@ extension RegionSessions {
 }
 
 extension OpenTransaction {
-  fileprivate var changeCount: Int { session?.changes.count ?? 0 }
+  /// Whether a replicated write needs one of its locks, or a unique key that it has written.
+  fileprivate func isInTheWay(from before: RowImage, to after: RowImage) throws -> Bool {
+    guard let session, let nextKeyLocks else { return false }
+    let model: TableModel = region.storage.schema.tables[after.table]
+    let (old, new): ([SQLValue]?, [SQLValue]?) = try (
+      before.exists ? model.row(from: before.values) : nil,
+      after.exists ? model.row(from: after.values) : nil
+    )
+    return try nextKeyLocks.isInTheWay(from: old, to: new, in: after.table)
+      || session.hasChanged(after.table)
+        && new.map { try session.isInTheWay(of: $0, in: after.table) } == true
+  }
 
   /// The first timeout that ends its wait.
   fileprivate var timeout: (at: Instant, failure: SQLFailure)? {

@@ -28,7 +28,7 @@ final class RegionSessions: SQLSessions {
   let isolation: IsolationOptions
   let versions: RowVersions
   @exclusivity(unchecked) private(set) var conflicts: ReadWriteConflicts
-  let locks: LockTable = LockTable()
+  let locks: LockTable
   var now: Instant = .zero
   var nextDeadline: Instant?
   /// False if nobody advances `now`. A transaction of one request then commits at once.
@@ -50,6 +50,7 @@ final class RegionSessions: SQLSessions {
     (self.engine, run, self.storage, self.isolation) = (engine, engine.run, storage, isolation)
     versions = RowVersions(tables: engine.tables.count)
     conflicts = Self.conflicts(on: storage)
+    locks = LockTable(hasStrictQueues: isolation.control == .innodb)
   }
 
   private static func conflicts(on storage: RegionStorage) -> ReadWriteConflicts {

@@ -25,6 +25,10 @@ final class RegionStorage: SQLStorage {
   let schema: DatabaseSchema
   /// By table, the prefixes that a span can have.
   private(set) lazy var spanPrefixes: [[RowLookup]] = schema.tables.map(\.spanPrefixes)
+  /// By table, the indexes whose entries InnoDB locks.
+  private(set) lazy var indexes: [[TableIndex]] = schema.tables.enumerated().map {
+    $1.storedIndexes(as: $0)
+  }
   /// Nil if it sees the committed rows.
   private let transaction: Connection?
   private let cache: RowCache
@@ -257,6 +261,31 @@ final class RegionStorage: SQLStorage {
       try connection(reading: table).values(sql, data + [.integer(Int64(count))])
     }
     return try rows.first.map { try model.value(of: $0[0], inColumn: column) }
+  }
+
+  /// Returns the nearest entry on one side of those that start with some values, or that end of the index. It can pass entries
+  /// with NULL. Returns nil if the stored order does not tell.
+  func neighbor(of values: [SQLValue], _ side: IndexPlace.Side, in index: TableIndex) throws
+    -> IndexPlace?
+  {
+    guard !values.isEmpty else { return IndexPlace([], side) }
+    let table: Int = index.id.table
+    let (model, stored) = (schema.tables[table], cache.tables[table])
+    let data: [Datum] = zip(values, index.columns).compactMap {
+      Self.datum(of: $0, SQLType(model.type(ofColumn: $1).kind))
+    }
+    guard index.hasStoredOrder, data.count == values.count else { return nil }
+    let (sign, direction): (String, String) = side == .after ? (">", "") : ("<", " DESC")
+    let sql: String =
+      "SELECT \(stored.list(index.columns)) FROM \(stored.name.quotedName) "
+      + "WHERE (\(stored.list(Array(index.columns.prefix(data.count))))) \(sign) "
+      + "(\(data.map { _ in "?" }.joined(separator: ", "))) "
+      + "ORDER BY \(index.columns.map { stored.list([$0]) + direction }.joined(separator: ", ")) LIMIT 1"
+    let rows: [[Datum]] = try cache.sandbox.unlimited {
+      try connection(reading: table).values(sql, data)
+    }
+    guard let row = rows.first else { return IndexPlace([], side) }
+    return IndexPlace(try zip(row, index.columns).map { try model.value(of: $0, inColumn: $1) })
   }
 
   /// Returns the shards that can have the rows of a search, a bit each.

@@ -69,7 +69,10 @@ extension Binder {
       }
       locking = rowLocking(query.locks, from: syntax.from)
       rowLockPolicies += query.locks.map(\.policy)
-      (scan.lockedSlots, takesLocks) = (locking?.targets.map(\.slot) ?? [], true)
+      scan.lockedSlots = (locking?.targets ?? []).map {
+        LockedSlot(slot: $0.slot, lock: SearchLock(.query, $0.mode, $0.policy))
+      }
+      takesLocks = true
     }
     if isGrouped { try requireGrouped(from: firstReference, by: groups) }
     for index in order + (distinct ?? []) where columns[index].type.kind == .unknown {
@@ -103,7 +106,8 @@ extension Binder {
       visible: names.count,
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
       skip: limits[0], limit: limits[1], isLazy: isLazy, locking: locking,
-      scansLazily: hasVolatileCondition || scan.root?.isLazy == true, slicedOrder: slicedOrder,
+      scansLazily: hasVolatileCondition || scan.root?.isLazy == true, isPlain: isPlain,
+      slicedOrder: slicedOrder,
       hasSets: columns.contains(where: \.isSet),
       running: bindsLoneQuery && isGrouped && hasOnlyTables && unsteadyCalls == earlierUnsteadyCalls
         ? RunningGroupPlan(

@@ -25,7 +25,8 @@ extension Binder {
       plan.scan = try scan(
         syntax.from.map { .join(own, try source($0), isOuter: false, nil) } ?? own,
         where: syntax.condition)
-      plan.scan?.lockedSlots = [target.slot]
+      let lock: SearchLock = SearchLock(syntax.kind == .update ? .update : .delete, .forUpdate)
+      plan.scan?.lockedSlots = [LockedSlot(slot: target.slot, lock: lock)]
       plan.assignments = try assignments(syntax, table)
     }
     try describe(syntax, &plan, at: position)

@@ -8,6 +8,8 @@ package struct ValueRange: Sendable, Equatable {
   package fileprivate(set) var lowest: SQLValue?
   package fileprivate(set) var highest: SQLValue?
 
+  init(column: Int) { self.column = column }
+
   fileprivate mutating func narrow(to value: SQLValue, isLower: Bool) {
     if isLower, lowest.map({ $0.compare(value) < 0 }) ?? true { lowest = value }
     if !isLower, highest.map({ $0.compare(value) > 0 }) ?? true { highest = value }
@@ -64,11 +66,21 @@ extension Scan {
     return range.canSlice && (table.slot, range.column) == column
   }
 
-  /// Calls `body` with ever larger slices of its states in the column's order, until it returns false.
+  /// Returns the same scan of its only table, in another range.
+  func reading(_ table: TableScan, in range: RangeSearch) -> Scan {
+    var own: Scan = self
+    own.root = .table(
+      TableScan(
+        table.table, slot: table.slot, table.lookup, table.equalities, range, isByKey: false,
+        report: table.report))
+    return own
+  }
+
+  /// Calls `body` with the scans of ever larger slices in the column's order, until it returns false.
   ///
   /// - Parameter size: The number of stored rows in the first slice.
   func eachSlice(
-    of size: Int, isDescending: Bool, _ frame: Frame, _ body: ([[TableRow]]) throws -> Bool
+    of size: Int, isDescending: Bool, _ frame: Frame, _ body: (Scan) throws -> Bool
   ) throws {
     guard case .table(let whole)? = root, var range = whole.range else {
       preconditionFailure("the scan has no index to slice")
@@ -87,14 +99,21 @@ extension Scan {
           isDescending: isDescending)
       }
       range.slice = slice
-      var own: Scan = self
-      own.root = .table(
-        TableScan(
-          whole.table, slot: whole.slot, whole.lookup, whole.equalities, range, isByKey: false,
-          report: whole.report))
-      guard try body(own.states(frame)) else { return }
+      guard try body(reading(whole, in: range)) else { return }
       size *= 4
     } while slice.end != nil
+  }
+
+  /// Tells the concurrency control how far the slices were read.
+  ///
+  /// - Parameter last: Nil if they were read to their end.
+  func noteSlices(upTo last: TableRow?, isDescending: Bool, _ frame: Frame) throws {
+    guard let concurrency = frame.session.concurrency, case .table(let whole)? = root,
+      var range = whole.range
+    else { return }
+    range.slice = RangeSearch.Slice(isDescending: isDescending, end: last?.values[range.column])
+    let lookup: RowLookup = range.narrowing(whole.lookup, frame)
+    try whole.eachKey(frame) { try concurrency.noteSearch(of: whole.table, matching: lookup, $0) }
   }
 }
 

@@ -22,6 +22,9 @@ package enum LockedRow: Sendable {
 
 /// The concurrency control of one transaction. A version is a number for a state of the committed rows.
 package protocol SQLConcurrency: AnyObject {
+  /// Nil unless its searches and writes lock the entries of indexes.
+  var entryLocks: (any EntryLocking)? { get }
+
   /// A statement starts, or starts again after a wait.
   func beginStatement(isRepeated: Bool)
   /// A statement has ended or failed. It can still throw `LockWait`.
@@ -41,6 +44,8 @@ package protocol SQLConcurrency: AnyObject {
   /// Notes that a result depends on which rows match.
   func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws
   func note(_ change: SessionChange) throws
+  /// Notes that the new row of a change has reached its indexes, after any waits for its unique keys.
+  func noteEntries(of change: SessionChange) throws
 
   /// - Throws: A serialization failure if the row has changed and the isolation level does not allow that.
   func lock(

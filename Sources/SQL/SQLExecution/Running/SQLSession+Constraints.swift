@@ -142,16 +142,44 @@ extension SQLSession {
     // An update of the transaction's own row takes over the checks that wait for that row.
     let isOwn = write.old?.change != nil
     let isRelational: Bool = cells == nil
+    // InnoDB checks a foreign key before it writes the row. A key within one table waits, because it can change this statement's rows.
+    func enforce(_ key: ForeignKeyModel, by kind: RowEvent.Kind, _ timing: ConstraintTiming?) throws
+    {
+      let isDue: Bool =
+        entryLocks != nil && timing?.isDeferrable != true && key.child != key.parent && !isReplica
+      guard isDue else { return wait(for: kind, timing) }
+      uniqueCheck = (change, 0)
+      try handle(RowEvent(kind: kind, change: change, timing: timing))
+    }
+    func noteForeignKeys() throws {
+      for key in table.references
+      where isRelational && write.old != nil && differs(in: key.parentColumns) {
+        let action = write.new == nil ? key.onDelete : key.onUpdate
+        try enforce(key, by: .visitChildren(key, action), action == .noAction ? key.timing : nil)
+      }
+      // `finishLoading` checks the foreign keys of the initial rows.
+      for key in isLoading || write.new == nil || !isRelational ? [] : table.foreignKeys
+      where isOwn || differs(in: key.columns) {
+        try enforce(key, by: .findParent(key), key.timing)
+      }
+    }
+    if let entryLocks {
+      try noteForeignKeys()
+      try writeEntries(of: change, entryLocks)
+    }
     for (position, unique) in table.uniques.enumerated()
     where write.new != nil && (isRelational || position == 0 && !table.primaryKey.isEmpty) {
       if unique.timing.isDeferrable {
         if try mayDuplicate(unique, change) { wait(for: .checkUnique(unique), unique.timing) }
-      } else if write.old == nil || differs(in: unique.lookup.columns) {
+      } else if entryLocks == nil || !unique.isPlain,
+        write.old == nil || differs(in: unique.lookup.columns)
+      {
         uniqueCheck = (change, position)
         try check(unique, change)
       }
     }
     uniqueCheck = nil
+    try concurrency?.noteEntries(of: changes[change])
     for exclusion in table.exclusions where write.new != nil && isRelational {
       if exclusion.timing.isDeferrable {
         wait(for: .checkExclusion(exclusion), exclusion.timing)
@@ -159,16 +187,7 @@ extension SQLSession {
         try check(exclusion, change)
       }
     }
-    for key in table.references
-    where isRelational && write.old != nil && differs(in: key.parentColumns) {
-      let action = write.new == nil ? key.onDelete : key.onUpdate
-      wait(for: .visitChildren(key, action), action == .noAction ? key.timing : nil)
-    }
-    // `finishLoading` checks the foreign keys of the initial rows.
-    for key in isLoading || write.new == nil || !isRelational ? [] : table.foreignKeys
-    where isOwn || differs(in: key.columns) {
-      wait(for: .findParent(key), key.timing)
-    }
+    if entryLocks == nil { try noteForeignKeys() }
     for trigger in triggers(of: table)
     where try !trigger.syntax.isBefore && fires(trigger, on: write) {
       let syntax = trigger.syntax
@@ -287,10 +306,9 @@ extension SQLSession {
     if isLoading, try written(in: table, matching: unique.lookup, key).count <= 1 { return }
     guard try settledRows(of: table, matching: unique.lookup, key).count > 1 else { return }
     if cells != nil { storage?.noteRead(of: table, key: key) }
-    throw SQLFailure(
-      "duplicate key value violates unique constraint \"\(unique.timing.name)\"",
-      condition: .unique, cause: .constraint
-    )
+    // PostgreSQL prefers a serialization failure to a duplicate key.
+    try concurrency?.noteEntries(of: changes[position])
+    throw unique.violation
   }
 
   private func check(_ exclusion: ExclusionModel, _ position: Int) throws {

@@ -34,6 +34,10 @@ extension SQLSession {
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int,
     _ mode: LockMode
   ) throws -> [TableRow] {
+    if let concurrency, entryLocks != nil {
+      try concurrency.lock(table: table, .rowShare, .wait)
+      return try rowsLockedBySearch(of: table, matching: lookup, values, mode)
+    }
     let found: [TableRow] = try rows(
       of: table, matching: lookup, values, snapshot: Snapshot(version: version))
     guard let concurrency else { return found }

@@ -103,6 +103,7 @@ package final class SQLSession {
   let storage: (any SQLStorage)?
   /// Nil if no other transaction is open while this one runs.
   let concurrency: (any SQLConcurrency)?
+  let entryLocks: (any EntryLocking)?
   /// Nil unless the tables are stored as cells.
   @exclusivity(unchecked) package var cells: (any CellStore)?
   /// The change whose unique indexes are being checked, and the position of the present one.
@@ -176,7 +177,7 @@ package final class SQLSession {
     _ schema: DatabaseSchema, storage: (any SQLStorage)? = nil,
     patterns: PatternCache = PatternCache(), concurrency: (any SQLConcurrency)? = nil
   ) {
-    self.concurrency = concurrency
+    (self.concurrency, entryLocks) = (concurrency, concurrency?.entryLocks)
     (self.schema, self.storage, self.patterns) = (schema, storage, patterns)
   }
 
@@ -388,6 +389,7 @@ package final class SQLSession {
   struct Savepoint {
     fileprivate let changes: Int
     fileprivate let locks: Int
+    fileprivate let entries: Int
     fileprivate let deferredEvents: [RowEvent]
     fileprivate let modes: [(name: String?, isDeferred: Bool)]
     fileprivate let timeouts: [Syntax.Timeout: Int64]
@@ -396,7 +398,8 @@ package final class SQLSession {
 
   func savepoint() -> Savepoint {
     Savepoint(
-      changes: changes.count, locks: concurrency?.lockCount() ?? 0, deferredEvents: deferredEvents,
+      changes: changes.count, locks: concurrency?.lockCount() ?? 0,
+      entries: entryLocks?.writeCount ?? 0, deferredEvents: deferredEvents,
       modes: modes, timeouts: clock.limits, isReadOnly: characteristics.isReadOnly)
   }
 
@@ -405,6 +408,7 @@ package final class SQLSession {
     undoChanges(after: savepoint.changes)
     (deferredEvents, modes) = (savepoint.deferredEvents, savepoint.modes)
     (clock.limits, characteristics.isReadOnly) = (savepoint.timeouts, savepoint.isReadOnly)
+    entryLocks?.undoWrites(after: savepoint.entries)
     concurrency?.releaseLocks(after: savepoint.locks)
   }
 

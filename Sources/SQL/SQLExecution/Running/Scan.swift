@@ -55,7 +55,7 @@ struct Scan: Sendable {
   /// See `Node.transientSlots`.
   let transientSlots: [Int]
   /// The slots whose rows the statement locks. It reads the version that it has locked, which may be newer than the one found here.
-  var lockedSlots: [Int] = []
+  var lockedSlots: [LockedSlot] = []
   /// The conditions `IN (query)` and `EXISTS`, which PostgreSQL runs as joins.
   var semiJoins: [BoundExpression.Match] = []
   /// The `WHERE`, as a log names it.
@@ -144,7 +144,7 @@ struct Scan: Sendable {
   }
 
   private static func each(
-    _ node: Node, _ frame: Frame, locking lockedSlots: [Int], skipsMatches: Bool = false,
+    _ node: Node, _ frame: Frame, locking lockedSlots: [LockedSlot], skipsMatches: Bool = false,
     isLazy: Bool = false, _ body: () throws -> Void
   ) throws {
     func visit(_ row: TableRow, in slot: Int) throws {
@@ -183,7 +183,7 @@ struct Scan: Sendable {
   /// nesting of its closures.
   @_optimize(none) private static func eachPair(
     of sides: (left: Node, right: Node), on condition: BoundExpression.Evaluation?,
-    padding: [(slot: Int, width: Int)]?, _ frame: Frame, locking lockedSlots: [Int],
+    padding: [(slot: Int, width: Int)]?, _ frame: Frame, locking lockedSlots: [LockedSlot],
     skipsMatches: Bool, isLazy: Bool, _ body: () throws -> Void
   ) throws {
     try each(sides.left, frame, locking: lockedSlots, isLazy: isLazy) {

@@ -48,6 +48,8 @@ struct SelectPlan: Sendable {
   let locking: RowLocking?
   /// Whether finding a row has effects, such as taking an advisory lock. The scan then stops with the last row that is fetched.
   let scansLazily: Bool
+  /// Whether each row of the scan gives one row of the result, and its condition has no effects.
+  let isPlain: Bool
   /// The order of the column by which the scan can divide the rows, so that a limit ends it early.
   let slicedOrder: SortOrder?
   /// Whether a column is a set-returning function.
@@ -85,11 +87,15 @@ struct SelectPlan: Sendable {
     let late =
       isStreaming || hasSets
       ? [] : columns.indices.filter { columns[$0].isVolatile && !keys.contains($0) }
+    let locksEntries: Bool = scan.slots.contains {
+      frame.searchLock(of: $0, among: scan.lockedSlots) != nil
+    }
+    let isLockedBySearch: Bool = if case .table? = scan.root { locksEntries } else { false }
     var position: Int = 0
     /// Returns whether more rows are wanted.
     func deliver(_ found: State, _ computed: TableRow?) throws -> Bool {
       var (state, known): (State, TableRow?) = (found, computed)
-      if let locking {
+      if let locking, !isLockedBySearch {
         guard let isChanged = try locking.lock(found, of: scan, frame) else { return true }
         if isChanged { (state, known) = (frame.save(scan.slots), nil) }
       }
@@ -103,29 +109,51 @@ struct SelectPlan: Sendable {
       for index in state.indices { row.origins += state[index].origins }
       return try consume(row) && position - skipped < count
     }
-    if mayStop, scansLazily, isStreaming, groups == nil, windows.isEmpty {
-      return try scan.eachState(frame, isLazy: true) { state in
+    /// Returns whether more rows are wanted.
+    func deliverAsFound(by scan: Scan) throws -> Bool {
+      var wantsMore: Bool = true
+      try scan.eachState(frame, isLazy: true) { state in
         defer { frame.restore(state, to: scan.slots) }
-        return try deliver(state, nil)
+        wantsMore = try deliver(state, nil)
+        return wantsMore
       }
+      return wantsMore
+    }
+    if mayStop, scansLazily || locksEntries, isStreaming, groups == nil, windows.isEmpty {
+      _ = try deliverAsFound(by: scan)
+      return
     }
     if scan.root == nil, scan.condition == nil, isStreaming, groups == nil, windows.isEmpty {
       _ = try deliver([], nil)
       return
     }
+    /// The state after which no more rows were wanted.
+    var last: State?
     /// Returns whether more rows are wanted.
     func deliverSorted(_ states: [State]) throws -> Bool {
       let (rows, failure) = try sorted(states, late: late, keys: keys, frame)
-      let wantsMore: Bool = try rows.allSatisfy { try deliver($0.state, $0.row) }
-      guard let failure else { return wantsMore }
+      last = try rows.first { try !deliver($0.state, $0.row) }?.state
+      guard let failure else { return last == nil }
       // With an index that gives the order, PostgreSQL never computes the rows after the limit.
       throw count == .max
         ? failure
         : SQLFailure.unsupported("an error in a row that LIMIT leaves out (\(failure.message))")
     }
-    if let slicedOrder, max(count, skipped) < Self.mostSlicedRows, frame.session.log == nil {
-      return try scan.eachSlice(
-        of: skipped + count + 1, isDescending: slicedOrder.isDescending, frame, deliverSorted)
+    let maySlice: Bool = max(count, skipped) < Self.mostSlicedRows && frame.session.log == nil
+    if maySlice, locksEntries, isPlain,
+      let (walk, isDescending) = scan.walking(
+        in: zip(sortColumns, order).map { (columns[$0].column, $1.isDescending) }, frame.session)
+    {
+      return try walk.eachSlice(
+        of: skipped + count + 1, isDescending: isDescending, frame, deliverAsFound)
+    }
+    // A search that locks entries examines all of them if it has to sort its rows.
+    if maySlice, !locksEntries, let slicedOrder {
+      let isDescending: Bool = slicedOrder.isDescending
+      try scan.eachSlice(of: skipped + count + 1, isDescending: isDescending, frame) {
+        try deliverSorted($0.states(frame))
+      }
+      return try scan.noteSlices(upTo: last?.first, isDescending: isDescending, frame)
     }
     var states = try groups.map { try grouped(by: $0, frame) } ?? scan.states(frame)
     if !windows.isEmpty { try addWindows(to: &states, frame) }

@@ -71,11 +71,6 @@ package struct SpanSet {
     groups[group].ranges[span.values, default: []].append(span.range)
   }
 
-  package mutating func remove(_ span: Span) {
-    guard let group = position(ofGroupFor: span) else { return }
-    groups[group].ranges[span.values]?.removeAll { $0 == span.range }
-  }
-
   /// Whether a row lies in any of the spans.
   package func covers(_ row: [SQLValue], of table: Int, in session: SQLSession) throws -> Bool {
     for group in groups where group.table == table {
@@ -89,7 +84,7 @@ package struct SpanSet {
 
 extension ValueRange {
   /// A row with NULL in the column counts, because a scan in the column's order can return it.
-  fileprivate func contains(_ row: [SQLValue]) -> Bool {
+  package func contains(_ row: [SQLValue]) -> Bool {
     let value: SQLValue = row[column]
     guard !value.isNull else { return true }
     if let lowest, value.compare(lowest) < 0 { return false }

@@ -26,24 +26,38 @@ final class TableScan: Sendable {
   }
 
   /// Calls `body` while the frame holds each row.
-  func each(_ frame: Frame, locking lockedSlots: [Int], _ body: () throws -> Void) throws {
+  func each(_ frame: Frame, locking lockedSlots: [LockedSlot], _ body: () throws -> Void) throws {
     let session: SQLSession = frame.session
     if session.observeSearch != nil { try report(frame) }
-    let isLocked: Bool = session.concurrency != nil && lockedSlots.contains(slot)
+    let isLocked: Bool = session.concurrency != nil && lockedSlots.contains { $0.slot == slot }
     // A log needs the comparisons with the rows beyond the range too.
     let narrowed: RowLookup =
       session.log == nil ? range?.narrowing(lookup, frame) ?? lookup : lookup
-    let (snapshot, slice): (Snapshot, RangeSearch.Slice?) = (frame.snapshot, range?.slice)
-    let column: Int = range?.column ?? 0
+    var snapshot: Snapshot = frame.snapshot
+    let (column, slice): (Int, RangeSearch.Slice?) = (range?.column ?? 0, range?.slice)
+    let lock: SearchLock? = frame.searchLock(of: slot, among: lockedSlots)
+    if lock != nil { snapshot.version = session.concurrency?.latestVersion() ?? 0 }
+    func visit(_ row: TableRow) throws {
+      if slice?.contains(row.values[column]) == false { return }
+      try session.countStep()
+      frame.rows[slot] = row
+      try body()
+    }
     try eachKey(frame) { key in
       if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }
-      try session.concurrency?.noteSearch(of: table, matching: lookup, key)
+      if slice == nil { try session.concurrency?.noteSearch(of: table, matching: lookup, key) }
       let earlier: Int = frame.lockableRows
-      try session.eachRow(of: table, matching: narrowed, key, snapshot: snapshot) { row in
-        if slice?.contains(row.values[column]) == false { return }
-        try session.countStep()
-        frame.rows[slot] = row
-        try body()
+      if let lock {
+        try session.eachLockedRow(
+          of: table, matching: narrowed, key, snapshot: snapshot, lock,
+          isDescending: slice?.isDescending == true
+        ) { row in
+          let found: Int = frame.lockableRows
+          try visit(row)
+          return frame.lockableRows > found
+        }
+      } else {
+        try session.eachRow(of: table, matching: narrowed, key, snapshot: snapshot, visit)
       }
       if isByKey, isLocked, frame.lockableRows == earlier {
         session.noteRead(of: table, key: key, at: snapshot.version)

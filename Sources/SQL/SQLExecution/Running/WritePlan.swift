@@ -176,13 +176,18 @@ struct WritePlan: Sendable {
   /// Returns the row that an insert conflicts with. For `DO UPDATE` it is locked.
   private func rival(of new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow? {
     let session: SQLSession = frame.session
-    while let existing = try search(for: new, conflict, frame) {
+    while let (existing, arbiter) = try search(for: new, conflict, frame) {
       guard let concurrency = session.concurrency, existing.change == nil else { return existing }
       let mode: LockMode = session.schema.tables[table].lockMode(
         assigning: conflict.assignments.map(\.column))
-      if try conflict.assignments.isEmpty
-        || session.lock(existing, of: table, mode)?.isChanged == false
+      // InnoDB also locks a row that it leaves alone.
+      let isIgnored: Bool = conflict.assignments.isEmpty
+      if try isIgnored && session.entryLocks == nil
+        || session.lock(existing, of: table, isIgnored ? .forShare : mode)?.isChanged == false
       {
+        if let (lookup, key) = arbiter {
+          try concurrency.noteSearch(of: table, matching: lookup, key)
+        }
         try concurrency.requireInSnapshot(existing.values, of: table)
         return existing
       }
@@ -190,8 +195,10 @@ struct WritePlan: Sendable {
     return nil
   }
 
-  private func search(for new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow?
-  {
+  /// Returns a row that is in the way, with the unique key that has found it.
+  private func search(for new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> (
+    row: TableRow, arbiter: (lookup: RowLookup, key: [SQLValue])?
+  )? {
     let session: SQLSession = frame.session
     if let observe = session.observeSearch {
       for search in conflict.searches { try observe(search, search.keyColumns.map { [new[$0]] }) }
@@ -202,13 +209,12 @@ struct WritePlan: Sendable {
         session.noteRead(of: table, key: key, at: 0)
       }
       if let existing = try session.settledRows(of: table, matching: lookup, key).first {
-        try session.concurrency?.noteSearch(of: table, matching: lookup, key)
-        return existing
+        return (existing, (lookup, key))
       }
     }
     for exclusion in conflict.exclusions {
       if let existing = try frame.session.rival(of: new, in: table, exclusion, isStored: false) {
-        return existing
+        return (existing, nil)
       }
     }
     return nil

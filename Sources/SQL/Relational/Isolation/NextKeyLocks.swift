@@ -1,0 +1,330 @@
+// InnoDB's locks on the entries of indexes, and on the gaps between them.
+//
+// A search locks each entry that it examines, with the gap before it. A lock on a gap only keeps others from inserting there.
+// An entry that an open transaction has inserted or deleted is in its index, so a search waits for that transaction.
+
+import Histories
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+
+/// The locks of one transaction. Those on entries are in the region's `LockTable`.
+final class NextKeyLocks: EntryLocking {
+  private struct Gap {
+    /// The entries on both sides at the time of locking, or the ends of the index.
+    let start: IndexPlace
+    let end: IndexPlace
+    let isExclusive: Bool
+  }
+
+  /// The values with which some entries of an index start.
+  private struct Prefix: Hashable {
+    let index: TableIndex.ID
+    let values: [SQLValue]
+  }
+
+  private unowned let transaction: OpenTransaction
+  /// By index and end.
+  private var gaps: [TableIndex.ID: [IndexPlace: Gap]] = [:]
+  /// In order. A new entry goes away when its write is undone.
+  private var writes: [(index: TableIndex, entry: IndexPlace, isNew: Bool)] = []
+  /// The unique keys of those entries, so that most inserts need not go through them.
+  private var writtenKeys: Set<Prefix> = []
+  private var writeCountAtStart: Int = 0
+  /// The entries that the running statement wrote before it waited, until it reaches them again.
+  private var earlierWrites: Set<Prefix> = []
+  /// The rows that the running search has found to change. InnoDB would have changed them already.
+  private var rowsToChange: Int = 0
+  private var records: LockRecords = LockRecords()
+
+  init(of transaction: OpenTransaction) { self.transaction = transaction }
+
+  private var region: RegionSessions { transaction.region }
+  private var backend: Backend { transaction.backend }
+  private var locksGaps: Bool { transaction.level != .readCommitted }
+  private var all: [NextKeyLocks] { region.open.compactMap(\.nextKeyLocks) }
+  var writeCount: Int { writes.count }
+
+  /// The number of its changes of rows and of its lock records.
+  var weight: Int {
+    var records: LockRecords = records
+    // An insert into an own gap divides it, and the new part needs a lock of its own.
+    for (index, entry, isNew) in writes where isNew {
+      if let gap = gap(around: entry, in: index) { records.add(.gap, in: index, gap.isExclusive) }
+    }
+    return writes.count(where: \.index.isClustered) + rowsToChange + records.count
+  }
+
+  func beginStatement(isRepeated: Bool) {
+    writeCountAtStart = isRepeated ? min(writeCountAtStart, writes.count) : writes.count
+    earlierWrites = Set(
+      writes[writeCountAtStart...].map { Prefix(index: $0.index.id, values: $0.entry.values) })
+    rowsToChange = 0
+  }
+
+  /// - Precondition: It has no writes, and the caller releases its locks on entries.
+  func reset() { (gaps, records) = ([:], LockRecords()) }
+
+  func indexes(of table: Int) -> [TableIndex] { region.storage.indexes[table] }
+
+  func searchPolicy(at version: Int) -> WaitPolicy? {
+    version == OpenTransaction.lockedVersion ? transaction.searchPolicy : nil
+  }
+
+  // MARK: Searches
+
+  func examine(
+    _ search: IndexSearch, _ lock: SearchLock, among rows: [[SQLValue]],
+    _ visit: (Int) throws -> Bool
+  ) throws {
+    guard search.lowest <= search.highest else { return }
+    let index: TableIndex = search.index
+    records.addTable(index.id.table, lock.isExclusive)
+    if search.isUnique, let row = rows.first {
+      _ = try reach(index.entry(of: row), with: nil, row: 0, of: search, lock, visit)
+      return
+    }
+    var positions: [IndexPlace: Int] = [:]
+    for position in rows.indices { positions[index.entry(of: rows[position])] = position }
+    let entries: [IndexPlace] = Set(writtenEntries(of: index, where: search.contains))
+      .union(positions.keys.filter(search.contains)).sorted()
+    let hasGaps: Bool = locksGaps || lock.purpose == .duplicate
+    func gap(before position: Int) throws -> Gap? {
+      let (isFirst, isLast): (Bool, Bool) = (position == 0, position == entries.count)
+      let isOutside: Bool =
+        isFirst && entries.first == search.lowest || isLast && entries.last == search.highest
+      guard hasGaps, !isOutside else { return nil }
+      return try Gap(
+        start: isFirst ? neighbor(of: search.lowest, .before, in: index) : entries[position - 1],
+        end: isLast ? neighbor(of: search.highest, .after, in: index) : entries[position],
+        isExclusive: lock.isExclusive)
+    }
+    if search.isDescending, let last = try gap(before: entries.count) { add(last, in: index) }
+    let earlierRows: Int = rowsToChange
+    for position in search.isDescending ? entries.indices.reversed() : Array(entries.indices) {
+      let entry: IndexPlace = entries[position]
+      let isUsed: Bool = try reach(
+        entry, with: gap(before: position), row: positions[entry], of: search, lock, visit)
+      if isUsed, lock.isOfWrite { rowsToChange += 1 }
+    }
+    let last: Gap? = search.isDescending ? nil : try gap(before: entries.count)
+    if let entry = try lockedEntry(past: search, endingWith: entries.last) {
+      _ = try reach(entry, with: last, row: nil, of: search, lock, visit)
+    } else if let last {
+      add(last, in: index)
+    }
+    rowsToChange = earlierRows
+  }
+
+  /// Returns the first entry past a range, if InnoDB locks it before it sees that the range has ended.
+  private func lockedEntry(past search: IndexSearch, endingWith last: IndexPlace?) throws
+    -> IndexPlace?
+  {
+    let knowsEnd: Bool =
+      search.index.isClustered && !search.isDescending && (locksGaps || last == search.highest)
+    guard search.isRange, !knowsEnd else { return nil }
+    let place: IndexPlace =
+      try search.isDescending
+      ? neighbor(of: search.lowest, .before, in: search.index)
+      : neighbor(of: search.highest, .after, in: search.index)
+    return place.side == .at ? place : nil
+  }
+
+  /// Locks an entry and its row, and visits that. Returns whether the statement uses the row.
+  ///
+  /// - Parameter row: Nil if the transaction sees no row for the entry.
+  private func reach(
+    _ entry: IndexPlace, with gap: Gap?, row: Int?, of search: IndexSearch, _ lock: SearchLock,
+    _ visit: (Int) throws -> Bool
+  ) throws -> Bool {
+    let index: TableIndex = search.index
+    let needsOnlyEntry: Bool =
+      index.isClustered || row == nil
+      || !lock.isExclusive && (lock.purpose != .query || index.hasAllColumns)
+    func take(_ policy: WaitPolicy) throws -> Bool {
+      try acquire(entry, with: gap, in: index, lock.isExclusive, policy)
+        && (needsOnlyEntry
+          || acquire(
+            IndexPlace(index.key(of: entry)), in: indexes(of: index.id.table)[0], lock.isExclusive,
+            policy))
+    }
+    // At read committed, an update waits only for a row whose committed version matches.
+    let testsFirst: Bool =
+      !locksGaps && lock.purpose == .update && index.isClustered && !search.isUnique
+    let earlier: Int = backend.locks.count
+    let isLocked: Bool = try take(testsFirst ? .skipLocked : lock.policy)
+    let taken: Range<Int> = earlier..<backend.locks.count
+    if isLocked || testsFirst, let row, try visit(row) { return try isLocked || take(.wait) }
+    if !locksGaps, lock.purpose != .duplicate { region.locks.withdraw(taken, of: backend) }
+    return false
+  }
+
+  private func writtenEntries(of index: TableIndex, where isChosen: (IndexPlace) -> Bool)
+    -> [IndexPlace]
+  {
+    all.flatMap { $0.writes.filter { $0.index.id == index.id && isChosen($0.entry) }.map(\.entry) }
+  }
+
+  /// Returns the nearest entry on one side of a place, or that end of the index.
+  private func neighbor(of place: IndexPlace, _ side: IndexPlace.Side, in index: TableIndex) throws
+    -> IndexPlace
+  {
+    func isBeyond(_ other: IndexPlace) -> Bool { side == .after ? other > place : other < place }
+    guard let stored = try region.storage.neighbor(of: place.values, side, in: index),
+      isBeyond(stored)
+    else { return place.side == .at ? IndexPlace(place.values, side) : place }
+    let candidates: [IndexPlace] = writtenEntries(of: index, where: isBeyond)
+    return candidates.reduce(stored) { side == .after ? min($0, $1) : max($0, $1) }
+  }
+
+  // MARK: Writes
+
+  func modify(_ entry: IndexPlace, in index: TableIndex) throws {
+    guard !repeatsWrite(of: entry, in: index) else { return }
+    try write(entry, in: index, isNew: false)
+  }
+
+  func insert(
+    _ entry: IndexPlace, in index: TableIndex,
+    duplicates: (search: IndexSearch, rows: [[SQLValue]])?
+  ) throws {
+    if repeatsWrite(of: entry, in: index), duplicates?.rows.isEmpty != false { return }
+    records.addTable(index.id.table, true)
+    if let (search, rows) = duplicates {
+      let key: Prefix = Prefix(index: index.id, values: search.lowest.values)
+      let mayBeWritten: Bool = all.contains { $0.writtenKeys.contains(key) }
+      if !rows.isEmpty || mayBeWritten && !writtenEntries(of: index, where: search.contains).isEmpty
+      {
+        try examine(search, SearchLock(.duplicate, .forShare), among: rows) { _ in
+          throw DuplicateEntry()
+        }
+      }
+    }
+    // An entry that the transaction has deleted is still in its place.
+    let isNew: Bool =
+      !region.locks.holds(lock(on: entry, in: index, true), backend)
+      || !writes.contains { $0.index.id == index.id && $0.entry == entry }
+    if isNew,
+      let other = all.last(where: { $0 !== self && $0.gap(around: entry, in: index) != nil })
+    {
+      if backend.wait == nil || backend.wait?.lock != nil {
+        records.addWait(.insert, in: index, true)
+      }
+      _ = try transaction.yield(to: other.backend, .wait, in: index.id.table)
+    }
+    try write(entry, in: index, isNew: isNew)
+  }
+
+  private func repeatsWrite(of entry: IndexPlace, in index: TableIndex) -> Bool {
+    earlierWrites.remove(Prefix(index: index.id, values: entry.values)) != nil
+  }
+
+  private func write(_ entry: IndexPlace, in index: TableIndex, isNew: Bool) throws {
+    _ = try acquire(entry, in: index, true, .wait, isImplicit: true)
+    writes.append((index, entry, isNew))
+    guard let width = index.unique?.width else { return }
+    writtenKeys.insert(Prefix(index: index.id, values: Array(entry.values.prefix(width))))
+  }
+
+  /// A new entry takes its lock with it. Above read committed, the gap that it leaves is locked.
+  func undoWrites(after count: Int) {
+    while writes.count > count, let (index, entry, isNew) = writes.popLast() {
+      earlierWrites.remove(Prefix(index: index.id, values: entry.values))
+      guard isNew else { continue }
+      if let place = backend.locks.lastIndex(of: lock(on: entry, in: index, true)) {
+        region.locks.withdraw(place..<place + 1, of: backend)
+      }
+      guard locksGaps, let start = try? neighbor(of: entry, .before, in: index),
+        let end = try? neighbor(of: entry, .after, in: index)
+      else { continue }
+      add(Gap(start: start, end: end, isExclusive: true), in: index)
+    }
+  }
+
+  /// Whether a replicated write of a row needs one of its gaps or entries.
+  func isInTheWay(from old: [SQLValue]?, to new: [SQLValue]?, in table: Int) -> Bool {
+    indexes(of: table).contains { index in
+      let (old, new): (IndexPlace?, IndexPlace?) = (old.map(index.entry), new.map(index.entry))
+      let needsEntry: Bool =
+        (index.isClustered || old != new)
+        && [old, new].contains { $0.map { holds($0, in: index, false) } == true }
+      return needsEntry || old != new && new.flatMap { gap(around: $0, in: index) } != nil
+    }
+  }
+
+  // MARK: Locks
+
+  /// Returns false if another transaction is in the way, and the policy is to skip.
+  func lock(_ row: [SQLValue], of table: Int, isExclusive: Bool, _ policy: WaitPolicy) throws
+    -> Bool
+  {
+    let index: TableIndex = indexes(of: table)[0]
+    records.addTable(table, isExclusive)
+    return try acquire(index.entry(of: row), in: index, isExclusive, policy)
+  }
+
+  private func lock(on entry: IndexPlace, in index: TableIndex, _ isExclusive: Bool) -> Lock {
+    let row: Key? = index.isClustered ? region.storage.key(of: index.id.table, entry.values) : nil
+    return Lock(
+      resource: row.map { .row($0) }
+        ?? .entry(hash: Prefix(index: index.id, values: entry.values).hashValue),
+      mode: isExclusive ? .forUpdate : .forShare)
+  }
+
+  private func holds(_ entry: IndexPlace, in index: TableIndex, _ isExclusive: Bool) -> Bool {
+    region.locks.covers(lock(on: entry, in: index, isExclusive), backend)
+  }
+
+  /// - Parameter isImplicit: Whether it is for a write, whose lock needs no record unless it waits.
+  private func acquire(
+    _ entry: IndexPlace, with gap: Gap? = nil, in index: TableIndex, _ isExclusive: Bool,
+    _ policy: WaitPolicy, isImplicit: Bool = false
+  ) throws -> Bool {
+    let lock: Lock = lock(on: entry, in: index, isExclusive)
+    guard !region.locks.covers(lock, backend) else {
+      if !isImplicit { records.reveal(lock.resource, in: index) }
+      if let gap { add(gap, in: index) }
+      return true
+    }
+    let kind: LockRecords.Kind = gap == nil ? .entry : .nextKey
+    if let obstacle = region.locks.obstacle(to: lock, for: backend) {
+      all.first { $0.backend === obstacle.blocker }?.records.reveal(lock.resource, in: index)
+      if policy == .wait, backend.wait?.lock != lock {
+        records.addWait(kind, in: index, isExclusive)
+        // A lock that waits holds up inserts into its gap already.
+        if let gap { store(gap, in: index) }
+      }
+      let name: String = region.storage.schema.tables[index.id.table].name
+      return try transaction.yield(to: obstacle, for: lock, policy, "row in relation \"\(name)\"")
+    }
+    region.locks.grant(lock, to: backend)
+    if let gap { store(gap, in: index) }
+    if isImplicit {
+      records.implicit.insert(lock.resource)
+    } else {
+      records.add(kind, in: index, isExclusive)
+    }
+    return true
+  }
+
+  /// Locks a gap without its entry. InnoDB locks the gap at the end of an index with an entry that stands for that end.
+  private func add(_ gap: Gap, in index: TableIndex) {
+    guard store(gap, in: index) else { return }
+    records.add(gap.end.values.isEmpty ? .nextKey : .gap, in: index, gap.isExclusive)
+  }
+
+  /// Returns false if it had a lock as strong before the same entry.
+  @discardableResult private func store(_ gap: Gap, in index: TableIndex) -> Bool {
+    let known: Gap? = gaps[index.id]?[gap.end]
+    gaps[index.id, default: [:]][gap.end] = Gap(
+      start: min(gap.start, known?.start ?? gap.start), end: gap.end,
+      isExclusive: gap.isExclusive || known?.isExclusive == true)
+    return known == nil || gap.isExclusive && known?.isExclusive == false
+  }
+
+  /// Returns the strongest of its gaps that have a place.
+  private func gap(around place: IndexPlace, in index: TableIndex) -> Gap? {
+    let found: [Gap] = gaps[index.id]?.values.filter { $0.start < place && place < $0.end } ?? []
+    return found.first(where: \.isExclusive) ?? found.first
+  }
+}

@@ -1,0 +1,82 @@
+// What the executor tells a concurrency control that locks the entries of indexes, as InnoDB does.
+
+import SQLSyntax
+import SQLTypes
+
+/// How a search locks the entries that it examines.
+package struct SearchLock: Sendable {
+  package enum Purpose: Sendable { case query, update, delete, foreignKey, duplicate }
+
+  package let purpose: Purpose
+  package let isExclusive: Bool
+  package let policy: WaitPolicy
+
+  package var isOfWrite: Bool { purpose == .update || purpose == .delete }
+
+  package init(_ purpose: Purpose, _ mode: LockMode, _ policy: WaitPolicy = .wait) {
+    (self.purpose, isExclusive, self.policy) = (purpose, mode.conflicts(with: .forShare), policy)
+  }
+}
+
+/// The part of an index that a search walks through.
+package struct IndexSearch {
+  package let index: TableIndex
+  /// Both ends are included. Only in the clustered index can they be entries.
+  package let lowest: IndexPlace
+  package let highest: IndexPlace
+  /// Whether it fixes a whole unique key.
+  package let isUnique: Bool
+  /// Whether its ends differ, so that it must read an entry to see that it has passed them.
+  package var isRange: Bool { lowest.values != highest.values }
+  package var isDescending: Bool = false
+
+  package func contains(_ entry: IndexPlace) -> Bool { lowest <= entry && entry <= highest }
+
+  /// - Parameter prefix: The values of the index's first columns.
+  /// - Precondition: The range is on the column after those.
+  init(_ index: TableIndex, _ prefix: [SQLValue], _ range: ValueRange?, isUnique: Bool) {
+    func end(_ value: SQLValue?, _ side: IndexPlace.Side) -> IndexPlace {
+      let values: [SQLValue] = value.map { prefix + [$0] } ?? prefix
+      return IndexPlace(
+        values, index.isClustered && values.count == index.columns.count ? .at : side)
+    }
+    let excludesNull: Bool = range?.lowest == nil && range?.highest != nil
+    lowest = excludesNull ? IndexPlace(prefix + [.null], .after) : end(range?.lowest, .before)
+    (self.index, highest, self.isUnique) = (index, end(range?.highest, .after), isUnique)
+  }
+}
+
+/// Thrown by an insert whose unique key another row has.
+package struct DuplicateEntry: Error {
+  package init() {}
+}
+
+/// The locks of one transaction.
+package protocol EntryLocking: AnyObject {
+  /// The number of entries that it has written so far.
+  var writeCount: Int { get }
+
+  func indexes(of table: Int) -> [TableIndex]
+  /// Returns nil unless a command that reads this version locks the rows of all its searches.
+  func searchPolicy(at version: Int) -> WaitPolicy?
+  /// Locks the entries of a search in order, and calls `visit` with the position of each row that it reaches.
+  ///
+  /// - Parameters:
+  ///   - search: The part of an index.
+  ///   - lock: How it locks.
+  ///   - rows: At least the newest rows in that part, as the transaction sees them.
+  ///   - visit: Returns whether the statement uses the row. It ends the search by throwing.
+  func examine(
+    _ search: IndexSearch, _ lock: SearchLock, among rows: [[SQLValue]],
+    _ visit: (Int) throws -> Bool) throws
+  /// Marks an entry as deleted, or changes its row in place.
+  func modify(_ entry: IndexPlace, in index: TableIndex) throws
+  /// Adds an entry.
+  ///
+  /// - Parameter duplicates: The search for its unique key, and the other rows that have that key.
+  /// - Throws: `DuplicateEntry`, once it has locked such a row.
+  func insert(
+    _ entry: IndexPlace, in index: TableIndex,
+    duplicates: (search: IndexSearch, rows: [[SQLValue]])?) throws
+  func undoWrites(after count: Int)
+}

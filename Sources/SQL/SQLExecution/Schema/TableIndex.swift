@@ -1,0 +1,90 @@
+// The indexes of a table as InnoDB stores them, and the places in their order.
+
+import SQLSyntax
+import SQLTypes
+
+/// The clustered index has the rows in the order of their keys. An entry of any other index ends with its row's key.
+package struct TableIndex: Sendable {
+  package struct ID: Hashable, Sendable {
+    package let table: Int
+    /// The clustered index has 0.
+    let number: Int
+  }
+
+  package let id: ID
+  package let columns: [Int]
+  /// The key that it enforces, if any: its position among the table's `uniques`, and the number of its columns.
+  package let unique: (position: Int, width: Int)?
+  /// For each column of the table's key, its position in `columns`.
+  let keyPositions: [Int]
+  /// Whether a storage orders its entries as SQL does.
+  package let hasStoredOrder: Bool
+  /// Whether a query can get every column from it.
+  package let hasAllColumns: Bool
+
+  package var isClustered: Bool { id.number == 0 }
+
+  package func entry(of row: [SQLValue]) -> IndexPlace { IndexPlace(columns.map { row[$0] }) }
+  package func key(of entry: IndexPlace) -> [SQLValue] { keyPositions.map { entry.values[$0] } }
+}
+
+/// An entry of an index, or a place between its entries. NULL comes first.
+package struct IndexPlace: Hashable, Comparable, Sendable {
+  /// Where a place lies among the entries that start with its values.
+  package enum Side: Comparable, Sendable { case before, at, after }
+
+  package let values: [SQLValue]
+  package let side: Side
+
+  /// - Precondition: At the side `at`, there is a value for each column of the index.
+  package init(_ values: [SQLValue], _ side: Side = .at) {
+    (self.values, self.side) = (values, side)
+  }
+
+  package static func < (left: IndexPlace, right: IndexPlace) -> Bool {
+    for (first, second) in zip(left.values, right.values) where first != second {
+      if first.isNull || second.isNull { return first.isNull }
+      let sign: Int = first.compare(second)
+      if sign != 0 { return sign < 0 }
+    }
+    if left.values.count == right.values.count { return left.side < right.side }
+    return left.values.count < right.values.count ? left.side == .before : right.side == .after
+  }
+}
+
+extension UniqueKey {
+  /// Whether MySQL can have it: it is on columns, applies to all rows, and is checked at once.
+  var isPlain: Bool { lookup.plainColumns != nil && !timing.isDeferrable }
+
+  var violation: SQLFailure {
+    SQLFailure(
+      "duplicate key value violates unique constraint \"\(timing.name)\"", condition: .unique,
+      cause: .constraint)
+  }
+}
+
+extension TableModel {
+  /// Returns its indexes in the order in which InnoDB writes them. InnoDB adds one for each foreign key that has none.
+  ///
+  /// - Parameter table: Its position in the schema.
+  package func storedIndexes(as table: Int) -> [TableIndex] {
+    var all: [(columns: [Int], unique: Int?)] = primaryKey.isEmpty ? [(key, nil)] : []
+    for (position, unique) in uniques.enumerated() {
+      let leading: [Int] = unique.lookup.terms.map(\.column).prefix { $0 != nil }.compactMap(\.self)
+      if !leading.isEmpty { all.append((leading, unique.isPlain ? position : nil)) }
+    }
+    for own in indexes + foreignKeys.map(\.columns)
+    where !all.contains(where: { $0.columns.starts(with: own) }) {
+      all.append((own, nil))
+    }
+    return all.enumerated().map { number, index in
+      let whole: [Int] = index.columns + key.filter { !index.columns.contains($0) }
+      return TableIndex(
+        id: TableIndex.ID(table: table, number: number), columns: whole,
+        unique: index.unique.map { ($0, index.columns.count) },
+        keyPositions: key.compactMap(whole.firstIndex),
+        hasStoredOrder: whole.allSatisfy { type(ofColumn: $0).hasStoredOrder },
+        hasAllColumns: columns.indices.allSatisfy(whole.contains))
+    }
+  }
+}
