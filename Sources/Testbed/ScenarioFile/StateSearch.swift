@@ -16,6 +16,38 @@ package struct ConflictTrial: Sendable, Hashable {
     case failover
     /// They are requests whose transactions take turns. If there is only one, a fault ends it at its last turn.
     case interleaving
+    /// The trial's `events` give the exact order of their statements.
+    case schedule
+  }
+
+  /// Some round trips of one call, during which no other call sends any.
+  package struct Sending: Sendable, Hashable {
+    /// The position of the call among the trial's steps.
+    package let step: Int
+    /// The numbers of the call's earlier transactions, and of this transaction's earlier round trips.
+    package let earlierTransactions: Int
+    package let earlierRoundTrips: Int
+    package let roundTrips: Int
+    /// The time that the application sleeps meanwhile.
+    package let pause: Duration
+
+    package init(
+      step: Int, earlierTransactions: Int, earlierRoundTrips: Int, roundTrips: Int, pause: Duration
+    ) {
+      self.step = step
+      self.earlierTransactions = earlierTransactions
+      self.earlierRoundTrips = earlierRoundTrips
+      self.roundTrips = roundTrips
+      self.pause = pause
+    }
+  }
+
+  package enum Event: Sendable, Hashable {
+    case send(Sending)
+    /// The standbys get all commits so far.
+    case deliver
+    /// The primary is lost, and a standby takes over.
+    case lose(Region.ID)
   }
 
   package enum Phase: Sendable, Hashable {
@@ -28,7 +60,7 @@ package struct ConflictTrial: Sendable, Hashable {
     package var phase: Phase
     /// The name of its transaction.
     package let name: String
-    package let turn: ClientTurn
+    package var turn: ClientTurn
     /// Whether only the turn's own client can make the call. Otherwise a replay chooses the client.
     package let needsClient: Bool
     package let isReadOnly: Bool
@@ -69,6 +101,13 @@ package struct ConflictTrial: Sendable, Hashable {
   package var steps: [Step]
   /// For an interleaving, the side of each transaction.
   package var turns: [Int] = []
+  package var events: [Event] = []
+  /// Whether the standbys must get commits only at the events that say so.
+  package var hasStandby: Bool = false
+  /// Whether an event comes between two transactions of a request.
+  package var splitsRequest: Bool = false
+  /// What the events have besides an overlap of calls, as a clause that starts with "if".
+  package var cause: String?
 
   package init(_ kind: Kind, _ steps: [Step]) {
     self.kind = kind
@@ -109,6 +148,8 @@ package protocol TrialJudge: AnyObject {
   var mostWork: Int { get }
   /// Whether the search should stop, given its work in memory.
   func isOver(after work: Int) -> Bool
+  /// Whether a trial may lose a region for good.
+  func mayLose(_ region: Region.ID) -> Bool
   /// - Parameter predicted: The rules that it broke in memory. A trial without any is a probe for
   ///   what only the simulator knows, such as divergence.
   func replay(_ trial: ConflictTrial, predicted: [String]) -> TrialResult

@@ -26,9 +26,30 @@ package struct NamedCall: Sendable, Hashable {
     package let statements: Int
     /// When the client goes on, from the start of the load.
     package var until: Duration
+    /// The number of its transaction in the request, from 1. Nil if it applies to each.
+    package let transaction: Int?
 
-    package init(after statements: Int, until: Duration) {
-      (self.statements, self.until) = (statements, until)
+    package init(after statements: Int, until: Duration, transaction: Int? = nil) {
+      self.statements = statements
+      self.until = until
+      self.transaction = transaction
+    }
+
+    /// Reads an entry of `pauses`.
+    fileprivate init(_ options: inout Options) {
+      transaction = options.integer(
+        "in", default: 1, in: 1...1_000, "the number of the request's transaction")
+      statements = options.integer(
+        "after", default: 0, in: 0...100_000, "the number of its statements before the pause")
+      until = options.duration(
+        "until", default: .zero, in: .zero...Duration.longest, "the time at which it goes on")
+      options.finish()
+    }
+
+    fileprivate var entry: Setting {
+      var entry: Setting = Setting(.map([]))
+      if let transaction, transaction > 1 { entry = entry.with("in", .word("\(transaction)")) }
+      return entry.with("after", .word("\(statements)")).with("until", .word("\(until)"))
     }
   }
 
@@ -37,7 +58,7 @@ package struct NamedCall: Sendable, Hashable {
   package var arguments: [Argument]
   /// The time that passes for SQL just before the call, without being simulated.
   package var skip: Duration = .zero
-  package var pause: Pause?
+  package var pauses: [Pause] = []
   /// Selects its random numbers, in place of the run's seed.
   package var randomSeed: Int?
   /// For a request of several transactions, the earliest time of each after the first, from the start of the load.
@@ -76,12 +97,20 @@ package struct NamedCall: Sendable, Hashable {
       transactionTimes.append(
         own.duration("continue-at", default: .zero, in: .zero...Duration.longest, ""))
     }
-    for key in ["params", "skip", "pause-after", "random-seed", "continue-at"] {
+    let list: Setting? = options.setting(
+      "pauses", "list of values",
+      "with an isolation level, points such as {in: 2, after: 1, until: 3s} at which the call waits within a transaction"
+    )
+    for entry in list.map({ $0.elements.isEmpty ? [$0] : $0.elements }) ?? [] {
+      var own: Options = Options(entry, topology: options.topology, problems: options.problems)
+      pauses.append(Pause(&own))
+    }
+    for key in ["params", "skip", "pauses", "pause-after", "random-seed", "continue-at"] {
       options.needs(key, name != nil, "transaction:")
     }
     options.needs("pause-after", until != nil, "resume-at:")
     options.needs("resume-at", statements != nil, "pause-after:")
-    if let statements, let until { pause = Pause(after: statements, until: until) }
+    if let statements, let until { pauses.append(Pause(after: statements, until: until)) }
     guard let name else { return nil }
     self.name = name
     guard case .map(let entries) = params?.content ?? .map([]) else {
@@ -101,10 +130,12 @@ package struct NamedCall: Sendable, Hashable {
     var entry: Setting = entry.with("transaction", .word(name))
     if skip > .zero { entry = entry.with("skip", .word("\(skip)")) }
     if let randomSeed { entry = entry.with("random-seed", .word("\(randomSeed)")) }
-    if let pause {
+    if let pause = pauses.first(where: { $0.transaction == nil }) {
       entry = entry.with("pause-after", .word("\(pause.statements)"))
         .with("resume-at", .word("\(pause.until)"))
     }
+    let numbered: [Setting] = pauses.filter { $0.transaction != nil }.map(\.entry)
+    if !numbered.isEmpty { entry = entry.with("pauses", Setting(.list(numbered))) }
     if !transactionTimes.isEmpty {
       entry = entry.with("continue-at", Setting(.list(transactionTimes.map { .word("\($0)") })))
     }

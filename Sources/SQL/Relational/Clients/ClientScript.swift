@@ -24,13 +24,18 @@ struct ClientScript: Sendable {
   }
 
   /// Returns the earliest time of each round trip of a call, or an empty list if the script sets no times.
-  func times(of transaction: SQLTransaction, at position: Int, pause: NamedCall.Pause?)
-    -> [Duration]
-  {
-    guard let pause else { return stepTimes[position, default: []] }
+  func times(of transaction: SQLTransaction, for call: PendingCall) -> [Duration] {
+    let pauses: [NamedCall.Pause] = (call.scripted?.pauses ?? []).filter {
+      $0.transaction == nil || $0.transaction == call.earlierTransactions + 1
+    }
+    guard let most = pauses.map(\.statements).max() else {
+      return stepTimes[call.transaction, default: []]
+    }
     // BEGIN and COMMIT add two round trips to those of the statements.
-    let roundTrips: Range<Int> = 0..<transaction.splits + 2
-    // Only the round trips after the pause must wait.
-    return roundTrips.map { $0 > pause.statements ? pause.until : .zero }
+    let roundTrips: Range<Int> = 0..<max(most, transaction.splits) + 2
+    // Only the round trips after a pause must wait.
+    return roundTrips.map { index in
+      pauses.filter { index > $0.statements }.map(\.until).max() ?? .zero
+    }
   }
 }

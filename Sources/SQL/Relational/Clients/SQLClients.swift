@@ -112,7 +112,7 @@ package struct SQLClients: Sendable {
     intent.statements = StatementPlan(
       call, count: transaction.roundTrips, needsPrimary: needsPrimary,
       delay: isolation.statementDelay,
-      times: script.times(of: transaction, at: call.transaction, pause: pending.scripted?.pause),
+      times: script.times(of: transaction, for: pending),
       retries: isolation.retries)
     return intent
   }

@@ -12,7 +12,7 @@ package final class SQLRun {
   /// Nil if each region runs one transaction at a time.
   package let isolation: IsolationOptions?
   /// Nil if the regions need no sessions.
-  private(set) var sessionOptions: IsolationOptions?
+  var sessionOptions: IsolationOptions?
   /// Whether a transaction locks whole tables. Otherwise no statement needs a lock on its tables.
   @exclusivity(unchecked) private(set) var locksTables: Bool
   /// Whether the results of statements, and the rows that each used, are retained.
@@ -20,6 +20,7 @@ package final class SQLRun {
   @exclusivity(unchecked) package internal(set) var contention: Contention = Contention()
   /// For each call, by its number, its last attempt that ended.
   @exclusivity(unchecked) package private(set) var traces: [TransactionTrace?] = []
+  var keepsTraces: Bool = true
   /// Whether executions have their `results`.
   package var keepsResults: Bool = false
   /// Whether the engines count statements and rows, because they take CPU time.
@@ -176,6 +177,7 @@ package final class SQLRun {
   }
 
   func record(_ trace: TransactionTrace, of call: Call) {
+    guard keepsTraces else { return }
     while traces.count <= call.number { traces.append(nil) }
     traces[Int(call.number)] = trace
   }

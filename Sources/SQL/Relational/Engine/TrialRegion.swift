@@ -4,7 +4,7 @@ import Histories
 import SQLExecution
 import Simulation
 
-/// Runs whole calls on given rows, and retains nothing of them.
+/// Runs calls on given rows, and retains nothing of them.
 package final class TrialRegion {
   /// The number of values that each sequence has issued.
   package typealias Draws = [String: (start: Int64, count: Int64)]
@@ -19,8 +19,8 @@ package final class TrialRegion {
     package let draws: Draws
   }
 
-  private let engine: RegionEngine
-  private let region: LoneRegion
+  let engine: RegionEngine
+  let region: LoneRegion
 
   package var rows: RowDirectory { engine.run.rows }
   package var findings: FunctionFindings { engine.run.findings }
@@ -39,6 +39,8 @@ package final class TrialRegion {
     own.sharesRandomness = true
     let run: SQLRun = SQLRun(database, workload.transactions, own, seed: 0)
     run.keepsResults = keepsResults
+    run.keepsTraces = false
+    run.sessionOptions = workload.isolation?.onOneServer
     region = try LoneRegion(run)
     engine = region.engine
     try engine.startLogging(schema: workload.application.sources.first?.text ?? "")

@@ -57,6 +57,7 @@ extension OpenTransaction: SQLConcurrency {
   {
     if version != .max { try lock(table: table, .accessShare, .wait) }
     hasSearched = true
+    searchedTables |= 1 << (table % 64)
     if control == .innodb, version < Self.lockedVersion { pinSnapshot() }
     guard !versions.isTruncated(table, since: version) else { return [] }
     let (storage, model): (RegionStorage, TableModel) = (

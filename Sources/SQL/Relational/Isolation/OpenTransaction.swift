@@ -51,6 +51,8 @@ final class OpenTransaction {
   private(set) var nextKeyLocks: NextKeyLocks?
   /// Whether it has searched any table.
   var hasSearched: Bool = false
+  /// A bit for each table that it has searched, modulo 64. The search for conflicts clears it before a round trip.
+  var searchedTables: UInt64 = 0
   /// What a search of the running command does at another transaction's claim.
   var searchPolicy: WaitPolicy = .wait
   /// Under optimistic control, the rows that it has changed or locked.

@@ -108,14 +108,17 @@ extension SQLWorkload {
     of call: NamedCall, to transaction: SQLTransaction, at mark: Mark, _ problems: Problems
   ) {
     let canOverlap: Bool = isolation != nil
-    if call.pause != nil, !canOverlap {
+    if let pause = call.pauses.first, !canOverlap {
+      let key: String = pause.transaction == nil ? "pause-after" : "pauses"
       problems.report(
-        mark, "pause-after: needs dialect: postgresql, and a design with transactions that overlap")
+        mark, "\(key): needs dialect: postgresql, and a design with transactions that overlap")
     }
     // The statements of a Swift function are not known before it runs.
     guard !transaction.isFunction else { return }
     let statementsBeforeCommit: Int = transaction.splits
-    if canOverlap, let pause = call.pause, pause.statements > statementsBeforeCommit {
+    if canOverlap, let pause = call.pauses.first(where: { $0.transaction == nil }),
+      pause.statements > statementsBeforeCommit
+    {
       problems.report(
         mark,
         "pause-after: \(call.name) sends \(statementsBeforeCommit) statements before its COMMIT")

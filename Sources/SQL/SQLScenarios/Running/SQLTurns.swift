@@ -26,7 +26,7 @@ extension SQLRecord {
       turn.call = NamedCall(name: transaction.name, arguments: arguments)
       turn.call?.transactionTimes = scripted?.transactionTimes ?? []
       turn.call?.skip = scripted?.skip ?? .zero
-      turn.call?.pause = scripted?.pause
+      turn.call?.pauses = scripted?.pauses ?? []
       return turn
     }
     turn.sql = transaction.literal(calls[row].arguments)

@@ -81,7 +81,9 @@ final class GroupSearch {
   }
 
   /// - Parameter models: The isolation models to test besides the rules.
-  func run(testing models: [String], adding coverage: inout SearchCoverage) {
+  func run(
+    testing models: [String], in layouts: ScheduleLayouts, adding coverage: inout SearchCoverage
+  ) {
     let rules: [SearchedRule] = findings.rules
     surveyCalls()
     planPasses()
@@ -110,6 +112,7 @@ final class GroupSearch {
       coverage.keys[transaction.name] = keyParameters(of: transaction)
     }
     conditions.report(to: &coverage, exposed: self.rules(exposedBy:))
+    searchSchedules(in: layouts)
     for gap in findings.gaps { coverage.add(gap) }
     coverage.preventions = (coverage.preventions + findings.preventions).distinct
     coverage.waits = (coverage.waits + group.flatMap(\.waits)).distinct.sorted()
@@ -238,6 +241,16 @@ final class GroupSearch {
     }
   }
 
+  /// Searches the schedules of statements for the invariants that no merge has broken.
+  private func searchSchedules(in layouts: ScheduleLayouts) {
+    guard !findings.isOver, !findings.invariantsWithoutConflict.isEmpty else { return }
+    let isShort: Bool = findings.judge.mostWork < .max
+    for scheduler in layouts.schedulers(for: group, runner) {
+      ScheduleSearch(scheduler, checker, findings).run(
+        scopeWork: budget / 2, walkWork: isShort ? 0 : budget)
+    }
+  }
+
   private func searchCycles(for models: [String], _ coverage: inout SearchCoverage) {
     guard !models.isEmpty, let walk = passes.first(where: { $0.widths.contains(2) })?.races.walk,
       !CycleSearch(walk, for: models, judge: findings.judge).search(under: concurrencies)
@@ -252,7 +265,7 @@ final class GroupSearch {
       return concurrency.kind != .interleaving || !findings.rules.isEmpty
     }
     switch concurrency.kind {
-    case .interleaving: return false
+    case .interleaving, .schedule: return false
     case .failover:
       return shape.count < 3 && shape[0] <= 2 && findings.rules.contains { $0.responses != nil }
     case .overlap:

@@ -35,6 +35,7 @@ extension SQLWorkload {
     rules.removeAll { coverage.goals.contains($0.name) }
 
     let concurrencies: [Concurrency] = Concurrency.all(in: scenario, self)
+    let layouts: ScheduleLayouts = ScheduleLayouts(of: scenario, self, judge: judge)
     let models: [String] = names.filter(SearchCoverage.isolationModels.contains)
     let used: [String] = drawnTransactions.map(\.name) + scenario.writingTransactionsInUse
     let searched: [SearchedTransaction] = searchedTransactions(in: database).filter { own in
@@ -56,7 +57,7 @@ extension SQLWorkload {
       GroupSearch(
         group, rules: joined, ways, runner, checker, judge: judge,
         mostWork: judge.mostWork / 2 / searched.count * group.count
-      ).run(testing: models, adding: &coverage)
+      ).run(testing: models, in: layouts, adding: &coverage)
       for own in group {
         guard
           let name = transactions[own.index].request?.rememberedName(

@@ -27,15 +27,19 @@ public struct ConflictSearch: Sendable {
     public internal(set) var scenario: Scenario
     /// The calls of that script, in their order.
     public internal(set) var calls: [Call] = []
+    /// The number of calls that do not see each other.
+    let sideCount: Int
+    /// Such as "if claim reads from a standby that lacks an earlier commit". Nil if the calls only overlap.
+    let cause: String?
     /// False if the rule breaks although no two transactions overlap.
-    package let isConcurrent: Bool
+    package var isConcurrent: Bool { sideCount > 1 }
     /// Whether its script has a partition.
     package let needsFault: Bool
     /// Whether it needs another call, a fault or a reader between the transactions of a request.
     package let splitsRequest: Bool
     /// What the check found.
     public let message: String
-    /// The `duration`, `faults` and `script` that show it, and any `homes` that they need.
+    /// The `duration`, `faults` and `script` that show it, and any `homes` or `strategy` that they need.
     package let script: Setting
     /// The overrides with which `run` shows it.
     package let overrides: [String]
@@ -307,6 +311,7 @@ extension ConflictSearch.Conflict {
 
   /// Such as "if bid and close run at the same time".
   package var condition: String {
+    if let cause { return cause }
     let names: String = [transactions.dropLast().joined(separator: ", "), transactions.last ?? ""]
       .filter { !$0.isEmpty }.joined(separator: " and ")
     if splitsRequest {
@@ -325,9 +330,10 @@ extension ConflictSearch.Conflict {
       return needsFault
         ? "if a failover follows \(names)" : "after \(names), even if no two transactions overlap"
     }
-    return transactions.count == 1
-      ? "if \(transactions[0]) runs twice at the same time"
-      : "if \(names) run at the same time"
+    guard transactions.count == 1 else { return "if \(names) run at the same time" }
+    return sideCount == 2
+      ? "if \(names) runs twice at the same time"
+      : "if \(sideCount) calls of \(names) run at the same time"
   }
 }
 

@@ -10,7 +10,9 @@ extension ConflictTrial {
   /// Returns the value of `homes.keys` that keeps the sides apart, or together if they overlap on one
   /// server. Returns nil if the scenario's own homes do that.
   func statedHomes(in scenario: Scenario) -> Setting? {
-    guard let homes = scenario.homes, kind == .merge || kind == .overlap else { return nil }
+    guard let homes = scenario.homes, [.merge, .overlap, .schedule].contains(kind) else {
+      return nil
+    }
     var known: [(side: Int, key: Datum, home: Region.ID)] = []
     var stated: [Setting.Entry] = []
     for step in steps {
@@ -22,7 +24,7 @@ extension ConflictTrial {
       let wanted: Region.ID? =
         homes.fixesHome(of: key)
         ? nil
-        : kind == .overlap ? taken.first : ([usual] + homes.regions).first { !taken.contains($0) }
+        : kind != .merge ? taken.first : ([usual] + homes.regions).first { !taken.contains($0) }
       known.append((side, key, wanted ?? usual))
       guard let wanted, wanted != usual else { continue }
       stated.append(

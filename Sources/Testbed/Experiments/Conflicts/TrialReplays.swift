@@ -74,6 +74,10 @@ final class TrialReplays: TrialJudge {
   func replay(_ trial: ConflictTrial, predicted: [String]) -> TrialResult {
     var result: TrialResult = TrialResult()
     guard stateHomes(of: trial) else { return result }
+    guard trial.kind != .schedule else {
+      replayEvents(of: trial, predicted, &result.broken)
+      return result
+    }
     evidence = predicted.isEmpty ? nil : TrialEvidence(trial)
     let schedules: [TrialSchedule] = schedules(
       for: trial, isProbe: predicted.isEmpty, &result.broken)
@@ -99,6 +103,19 @@ final class TrialReplays: TrialJudge {
       result.prevention = result.prevention ?? "none of the scenario's failures separates them"
     }
     return result
+  }
+
+  func mayLose(_ region: Region.ID) -> Bool { scheduler.fault(losing: region) != nil }
+
+  private func replayEvents(
+    of trial: ConflictTrial, _ predicted: [String], _ broken: inout Set<String>
+  ) {
+    for schedule in scheduler.schedulesOfEvents where !broken.isSuperset(of: predicted) {
+      let outcome: Outcome = run(trial, schedule)
+      for check in predicted where outcome.broken[check] != nil && broken.insert(check).inserted {
+        record(check, trial, schedule, outcome, needsAllCalls: true)
+      }
+    }
   }
 
   /// Gives the scenario the homes that a trial needs. Returns false after an error.
@@ -169,7 +186,7 @@ final class TrialReplays: TrialJudge {
     switch trial.kind {
     case .overlap: return isSuspect ? [4, -4, 8, -8, 2, -2, 6, -6] : [6, -6]
     case .merge: return isSuspect && !scheduler.commitsLocally ? [-2, 2, -4, 4] : []
-    case .failover, .interleaving: return []
+    case .failover, .interleaving, .schedule: return []
     }
   }
 
@@ -224,8 +241,12 @@ final class TrialReplays: TrialJudge {
         return record(check, smaller, plainer, own, needsAllCalls: false)
       }
     }
-    let tree: Setting = settings(scheduler.timetable(of: trial, schedule))
-    let names: [String] = (homes == nil ? [] : ["homes"]) + ["duration", "faults", "script"]
+    let timetable: TrialScheduler.Timetable = scheduler.timetable(of: trial, schedule)
+    let tree: Setting = settings(timetable)
+    let names: [String] =
+      (timetable.lag == nil ? [] : ["strategy"]) + (homes == nil ? [] : ["homes"]) + [
+        "duration", "faults", "script",
+      ]
     let entries: [Setting.Entry] =
       names.compactMap { name in tree[name].map { Setting.Entry(name: name, value: $0) } }
     let replaced: [String] = entries.map { "\($0.name)=null" }
@@ -233,8 +254,9 @@ final class TrialReplays: TrialJudge {
     conflicts.append(
       ConflictSearch.Conflict(
         check: check, transactions: trial.transactions, scenario: plain.base,
-        isConcurrent: trial.isConcurrent, needsFault: tree["faults"] != nil,
-        splitsRequest: splitsRequest && !trial.turns.isEmpty || trial.brokenMidway.contains(check),
+        sideCount: trial.sides.count, cause: trial.cause, needsFault: tree["faults"] != nil,
+        splitsRequest: trial.splitsRequest || splitsRequest && !trial.turns.isEmpty
+          || trial.brokenMidway.contains(check),
         message: outcome.broken[check] ?? "",
         script: Setting(.map(entries)),
         overrides: plain.overrides.filter { !replaced.contains($0) }
@@ -245,14 +267,19 @@ final class TrialReplays: TrialJudge {
   // MARK: One run
 
   private func settings(_ timetable: TrialScheduler.Timetable) -> Setting {
-    let tree: Setting = base.scripted(timetable.turns, seed: base.seed).with(
+    var tree: Setting = base.scripted(timetable.turns, seed: base.seed).with(
       "duration", .word("\(timetable.duration)"))
+    if let lag = timetable.lag, let strategy = tree["strategy"] {
+      tree = tree.with("strategy", strategy.with("lag", .word("\(lag)")))
+    }
     return timetable.faults.isEmpty ? tree : tree.with("faults", Setting(.list(timetable.faults)))
   }
 
   private func scenario(_ timetable: TrialScheduler.Timetable) throws -> Scenario {
     var scenario: Scenario
-    if let workload = base.tableWorkload, timetable.turns.allSatisfy({ $0.call != nil }) {
+    if let workload = base.tableWorkload, timetable.lag == nil,
+      timetable.turns.allSatisfy({ $0.call != nil })
+    {
       scenario = base.running(faults: timetable.faults, for: timetable.duration)
       scenario.script = timetable.turns
       scenario.workload.workload = workload.following(timetable.turns)

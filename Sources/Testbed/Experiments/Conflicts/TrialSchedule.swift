@@ -33,6 +33,8 @@ struct TrialSchedule: Hashable {
   var offset: Duration = .zero
   /// The time between two calls, if they must follow each other closely, as within a short lease.
   var pace: Duration?
+  /// Set for a trial with events, whose calls have their clients and their order already.
+  var allowance: TrialScheduler.Allowance?
 }
 
 /// Makes the schedules and the scripts of one scenario's trials.
@@ -54,10 +56,11 @@ struct TrialScheduler {
   /// The time that the scenario's operator takes, and the time that it takes in a trial.
   let operatorTime: (real: Duration, quick: Duration)?
   /// A time after which an isolated region should have lost its role.
-  private let failoverTime: Duration
+  let failoverTime: Duration
   /// The time in which a call has reached every region, and the time in which it has ended.
   let gap: Duration
   let pause: Duration
+  let longestLatency: Duration
   /// A head start that decides the order of two commits, and is too short for a message.
   private let lead: Duration
 
@@ -76,9 +79,10 @@ struct TrialScheduler {
     let latencies: [Duration] = ids.flatMap { from in
       ids.filter { $0 != from }.map { base.network.link(from: from, to: $0).latency.base }
     }
+    longestLatency = latencies.max() ?? .zero
     let isStepwise: Bool = base.tableWorkload?.isolationLevels.isEmpty == false
     let delay: Double = base.source["workload"]?["statement-delay"]?.seconds ?? 0
-    let time: Double = (latencies.max()?.seconds ?? 0) * (isStepwise ? 16 : 6) + 8 * delay
+    let time: Double = longestLatency.seconds * (isStepwise ? 16 : 6) + 8 * delay
     pause = .milliseconds(100) * (Int(time * 10) + 1)
     gap = Self.rounded(.seconds(1) + pause + (base.strategy.strategy.shippingLag ?? .zero) * 2)
     lead = min(.milliseconds(1), (latencies.min() ?? .zero) / 4)

@@ -6,9 +6,16 @@ import Workloads
 
 extension TrialScheduler {
   /// The turns, the faults and the length of one run.
-  typealias Timetable = (turns: [ClientTurn], faults: [Setting], duration: Duration)
+  struct Timetable {
+    let turns: [ClientTurn]
+    let faults: [Setting]
+    let duration: Duration
+    /// The strategy's option `lag`, if the run needs a longer one than the scenario has.
+    var lag: Duration?
+  }
 
   func timetable(of trial: ConflictTrial, _ schedule: TrialSchedule) -> Timetable {
+    if let allowance = schedule.allowance { return timetable(ofEventsIn: trial, allowance) }
     let (gap, pause): (Duration, Duration) = (schedule.pace ?? gap, schedule.pace ?? pause)
     func rounded(_ time: Duration) -> Duration { schedule.pace == nil ? Self.rounded(time) : time }
     var turns: [ClientTurn] = []
@@ -82,7 +89,7 @@ extension TrialScheduler {
     } else if trial.hasPause {
       let first: Int = turns.count
       for step in steps { time = add(step, at: time) + pause }
-      turns[first].call?.pause?.until = time
+      turns[first].call?.pauses[0].until = time
       time = rounded(time + pause) + gap
     } else if !steps.isEmpty {
       let earliest: Duration = min(.zero, schedule.offset * (sides.count - 1))
@@ -98,9 +105,9 @@ extension TrialScheduler {
       time = rounded(time + length) + gap
     }
     let end: Duration = add(.after, from: time)
-    return (
-      turns.sorted { $0.at < $1.at }, faults,
-      schedule.pace == nil ? end : Self.rounded(end + self.gap)
+    return Timetable(
+      turns: turns.sorted { $0.at < $1.at }, faults: faults,
+      duration: schedule.pace == nil ? end : Self.rounded(end + self.gap)
     )
   }
 
@@ -159,7 +166,7 @@ extension TrialScheduler {
 extension ConflictTrial {
   /// Whether the first side stops in the middle of its transaction, while the others run.
   var hasPause: Bool {
-    steps.contains { $0.side != nil && $0.changes != nil && $0.turn.call?.pause != nil }
+    steps.contains { $0.side != nil && $0.changes != nil && $0.turn.call?.pauses.isEmpty == false }
   }
 }
 

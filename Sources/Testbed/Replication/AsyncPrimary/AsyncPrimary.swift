@@ -273,6 +273,14 @@ extension AsyncPrimary: AuditableStrategy {
     return options
   }
 
+  package func laggingStandbys(in topology: Topology) -> LaggingStandbys? {
+    guard copies == 0, forwarding, topology.count > 1 else { return nil }
+    let survivorsCanElect: Bool = !fencing || topology.count > 2
+    return LaggingStandbys(
+      primary: primary, servesReads: reads == .local,
+      failsOver: failover == .automatic && survivorsCanElect)
+  }
+
   package func validationErrors(for tables: [SQLTable]) -> [String] {
     ownership == .one
       ? [] : ["home: per-key cannot run SQL, because a transaction can touch any row"]

@@ -13,6 +13,8 @@ package protocol SQLStrategy: Strategy {
   var rowVisibility: RowVisibility { get }
   /// The way in which concurrent versions of a row are merged. The default is nil, for a strategy that orders all transactions.
   var rowMerging: RowMerging? { get }
+  /// Returns nil unless the strategy's option `lag` can hold back its standbys for any time. The default is nil.
+  func laggingStandbys(in topology: Topology) -> LaggingStandbys?
   /// Returns the change of an option that implements a fix, or nil if the strategy has no such option.
   func option(for fix: StrategyFix) -> OptionChange?
   /// Returns a write that measures RPO exposure. It stores `value` under the unused `key`. It uses the weakest durability
@@ -20,6 +22,21 @@ package protocol SQLStrategy: Strategy {
   ///
   /// The default is nil, which means that a plain write is as durable as every transaction.
   func tracerWrite(of value: Int64, to key: Key, for transactions: [String]) -> Operation?
+}
+
+/// Standbys that have a prefix of the primary's log, and forward their clients' writes.
+package struct LaggingStandbys: Sendable {
+  package let primary: Region.ID
+  /// Whether a standby answers reads at once, unless a transaction names another server.
+  package let servesReads: Bool
+  /// Whether a standby takes over by itself once the primary is lost.
+  package var failsOver: Bool
+
+  package init(primary: Region.ID, servesReads: Bool, failsOver: Bool) {
+    self.primary = primary
+    self.servesReads = servesReads
+    self.failsOver = failsOver
+  }
 }
 
 /// The states of the user's tables that a client can read.
@@ -68,6 +85,7 @@ extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
   package var rowVisibility: RowVisibility { .region }
   package var rowMerging: RowMerging? { nil }
+  package func laggingStandbys(in topology: Topology) -> LaggingStandbys? { nil }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
   package func option(for fix: StrategyFix) -> OptionChange? { nil }
 

@@ -49,6 +49,11 @@ final class Findings {
     knownGaps + doubts.filter { !explained.contains($0.signature) }.map(\.gap)
   }
 
+  /// One server enforces its constraints, so only these rules can break there.
+  var invariantsWithoutConflict: [SearchedRule] {
+    rules.filter { $0.isInvariant && conflicts[$0.name] == nil }
+  }
+
   /// Returns the rules for which some sides could show something new. Longer sides cannot, if
   /// coordinating the transactions of the known conflicts would already separate them.
   func openRules(for sides: [Side], kind: ConflictTrial.Kind = .merge) -> [SearchedRule] {
@@ -228,6 +233,18 @@ final class Findings {
     }
     explained.insert(signature)
     preventions.append(SearchCoverage.Prevention(transactions: names, reason: reason))
+  }
+
+  /// Returns whether the simulator shows that a schedule breaks a rule. If it does not, the rule has a gap.
+  func replay(_ schedule: ConflictTrial, breaking rule: SearchedRule) -> Bool {
+    guard judge.replay(schedule, predicted: [rule.name]).broken.contains(rule.name) else {
+      let names: String = schedule.transactions.joined(separator: " and ")
+      let reason: String = "a schedule of \(names) broke it in memory, but not in the simulator"
+      add(SearchCoverage.Gap(.notReplayed, rules: [], reason), for: [rule])
+      return false
+    }
+    conflicts[rule.name] = []
+    return true
   }
 
   private func shortened(_ suspect: Suspect, breaking rules: [SearchedRule]) -> Suspect {

@@ -37,7 +37,7 @@ final class CallRunner {
   /// The transactions whose responses a rule reads.
   private let answering: Set<String>
   private let rulesReadRegions: Bool
-  private let sequenceStride: Int
+  let sequenceStride: Int
   /// The serial numbers that each call has, at least one for each of its parameters.
   private let serialsPerCall: Int
   /// For each transaction, the work of its scans of the initial rows.
@@ -71,8 +71,12 @@ final class CallRunner {
 
   /// Returns the call that follows a state. Its new keys exceed all earlier ones.
   func call(_ plan: CallPlan, by caller: Caller, after state: SearchState) -> TrialCall {
+    call(plan, by: caller, earlierCalls: state.length)
+  }
+
+  func call(_ plan: CallPlan, by caller: Caller, earlierCalls: Int) -> TrialCall {
     let transaction: SearchedTransaction = plan.transaction
-    let number: Int = 1 + state.length * Self.mostSides + caller.side
+    let number: Int = 1 + earlierCalls * Self.mostSides + caller.side
     let arguments: [Datum] = transaction.domains.enumerated().map { place, parameter in
       let domain: ParameterDomain = parameter.domain
       let serial: Int = number * serialsPerCall + place + plan.luck * Self.serialsPerLuck
@@ -165,22 +169,47 @@ final class CallRunner {
   func advance(_ progress: inout CallProgress, on state: SearchState, isReachable: Bool)
     -> SearchState
   {
-    guard var timed = progress.next else { return state }
-    let keys: [Key] = loaded.jump(to: state)
-    region.load(keys, from: loaded.registers)
-    let wait: Duration = progress.count == 0 ? progress.call.plan.wait : .zero
-    let pause: Duration =
-      (progress.pauses.last ?? .zero) + (progress.count == 0 ? .zero : .milliseconds(1))
-    timed.now = state.time + (wait + pause).nanoseconds + 1_000_000
+    guard progress.next != nil else { return state }
+    let timed: Call = timedCall(of: progress, on: state)
+    load(state)
     region.log.mostSteps = isReachable ? .max : mostEvaluations * Self.stepsPerEvaluation
     let outcome: TrialRegion.Outcome = region.execute(
       timed, sequences: (state.draws, progress.call.caller.sequenceOffset, sequenceStride))
-    let execution: Execution = outcome.execution
-    work +=
-      7 + max(scanWork[timed.transaction], region.log.count / 8)
-      + 2 * (keys.count + execution.writes.count) + (state.rows.count + outcome.reads.count) / 8
-    note(outcome, on: state, isReachable: isReachable)
+    work += max(scanWork[timed.transaction], region.log.count / 8)
     noteLog(in: &progress)
+    return absorb(outcome, into: &progress, on: state, isReachable: isReachable)
+  }
+
+  func load(_ state: SearchState) {
+    let keys: [Key] = loaded.jump(to: state)
+    region.load(keys, from: loaded.registers)
+    work += 2 * keys.count
+  }
+
+  /// The time that passes before a call's next transaction: the search's wait, and the application's pause.
+  private func delays(of progress: CallProgress) -> (wait: Duration, pause: Duration) {
+    let pause: Duration = progress.pauses.last ?? .zero
+    return progress.count == 0
+      ? (progress.call.plan.wait, pause) : (.zero, pause + .milliseconds(1))
+  }
+
+  /// Returns a call's next transaction, with its time.
+  func timedCall(of progress: CallProgress, on state: SearchState) -> Call {
+    guard var timed = progress.next else { preconditionFailure("the call has ended") }
+    let (wait, pause) = delays(of: progress)
+    timed.now = state.time + (wait + pause).nanoseconds + 1_000_000
+    return timed
+  }
+
+  /// Adds a transaction that has ended to its call, and returns the state with its rows.
+  func absorb(
+    _ outcome: TrialRegion.Outcome, into progress: inout CallProgress, on state: SearchState,
+    isReachable: Bool
+  ) -> SearchState {
+    let (wait, pause) = delays(of: progress)
+    let execution: Execution = outcome.execution
+    work += 7 + 2 * execution.writes.count + (state.rows.count + outcome.reads.count) / 8
+    note(outcome, on: state, isReachable: isReachable)
     progress.reads += outcome.reads
     progress.ending =
       execution.failure == nil ? .committed : execution.isDeclined ? .refused : .failed

@@ -52,6 +52,8 @@ final class SearchedRule {
     return SearchedRule(constraint, tables: Set(rules.flatMap(\.tables)))
   }
 
+  var isInvariant: Bool { invariant != nil }
+
   /// Whether it may be broken for a time.
   var isOnlyAtEnd: Bool { invariant?.when == .atEnd || responses != nil }
 

@@ -68,6 +68,14 @@ final class SearchState {
     (isSerial, jump, waited, paused) = (false, other.jump, other.waited, other.paused)
   }
 
+  /// A copy with the tables of another state, as a standby has them.
+  convenience init(like other: SearchState, withRowsOf source: SearchState) {
+    self.init(like: other)
+    fingerprint = fingerprint &- hashes.reduce(0, &+) &+ source.hashes.reduce(0, &+)
+    rows = source.rows
+    hashes = source.hashes
+  }
+
   /// A copy that follows another by one step.
   convenience init(after other: SearchState, by step: Path.Step) {
     self.init(like: other)

@@ -50,24 +50,32 @@ struct TrialSteps {
     waited: Duration,
     pause: Int? = nil
   ) {
+    add(call, phase, waited: waited)
+    var step: ConflictTrial.Step = all.removeLast()
+    step.turn.call?.pauses = pause.map { [NamedCall.Pause(after: $0, until: .zero)] } ?? []
+    step.changes = writes.filter { $0.before.exists || $0.after.image.exists }.map {
+      let row: RowImage = runner.initialRow($0.key)
+      return row.exists ? runner.region.rows.name(of: $0.key) : runner.tables[row.table].name
+    }.sorted()
+    step.pauses = trace.pauses
+    all.append(step)
+  }
+
+  /// Adds a call without a prediction of what it does.
+  mutating func add(_ call: TrialCall, _ phase: ConflictTrial.Phase, waited: Duration) {
     let searched: SearchedTransaction = call.plan.transaction
     let transaction: SQLTransaction = runner.workload.transactions[call.transaction]
     var named: NamedCall = NamedCall(
       name: searched.name, arguments: transaction.namedArguments(call.call.arguments))
     (named.skip, skipped) = (max(.zero, waited - skipped), max(waited, skipped))
-    named.pause = pause.map { NamedCall.Pause(after: $0, until: .zero) }
     named.randomSeed = searched.needsSeed ? Int(call.call.randomSeed) : nil
     var turn: ClientTurn = ClientTurn(at: .zero, client: call.caller.client)
     turn.call = named
     var step: ConflictTrial.Step = ConflictTrial.Step(
       phase, searched.name, turn, needsClient: searched.needsClient, isReadOnly: searched.isReadOnly
     )
-    step.changes = writes.filter { $0.before.exists || $0.after.image.exists }.map {
-      let row: RowImage = runner.initialRow($0.key)
-      return row.exists ? runner.region.rows.name(of: $0.key) : runner.tables[row.table].name
-    }.sorted()
     step.usesClock = !searched.waits.isEmpty || call.plan.wait > .zero
-    (step.pauses, step.homeKey) = (trace.pauses, call.homeKey)
+    step.homeKey = call.homeKey
     all.append(step)
   }
 }

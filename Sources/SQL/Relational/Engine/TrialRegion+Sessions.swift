@@ -1,0 +1,116 @@
+// Lets the search for conflicts send transactions one round trip at a time. They run on the sessions of a simulated run, so they have
+// the same snapshots and locks. A session cannot be copied, so the search returns to an earlier point by closing all and sending again.
+
+import Histories
+import SQLSyntax
+import Simulation
+
+/// A transaction that the search has begun to send.
+package struct SteppedTransaction {
+  package let call: Call
+  /// The round trips that it has sent, with the one that waits.
+  package fileprivate(set) var sentCount: Int = 0
+  package fileprivate(set) var isWaiting: Bool = false
+  /// Whether the round trip that waits, or else the next one, ends it.
+  fileprivate var isAtLast: Bool
+}
+
+extension TrialRegion {
+  /// The result of one round trip.
+  package enum Reply {
+    /// - Parameters:
+    ///   - pause: The application's time before its next round trip.
+    ///   - searchedTables: A bit for each table that the round trip has searched, modulo 64.
+    ///   - hasHeldMore: Whether it has written, locked or taken its snapshot.
+    case open(pause: Duration, searchedTables: UInt64, hasHeldMore: Bool)
+    case waiting
+    /// Its locks last until `release`.
+    case ended(Outcome)
+    /// It has failed because of a concurrent transaction.
+    case aborted
+  }
+
+  private var sessions: RegionSessions {
+    guard let sessions = region.sessions else { preconditionFailure("transactions do not overlap") }
+    return sessions
+  }
+
+  /// Whether other transactions can come between a call's statements, and change its results.
+  package func canSplit(_ call: Call) -> Bool {
+    guard let isolation = region.sessions?.isolation else { return false }
+    let transaction: SQLTransaction = engine.run.transactions[call.transaction]
+    return transaction.roundTrips != 1 && !isolation.wholeTransactions.contains(transaction.name)
+      && transaction.levels(byDefault: isolation.level).contains { $0 != .serializable }
+  }
+
+  /// Whether a client sends a call to its own region, although that is a standby.
+  package func canRunOnStandby(_ call: Call, ifReadsAreLocal: Bool) -> Bool {
+    let transaction: SQLTransaction = engine.run.transactions[call.transaction]
+    guard call.isReadOnly, transaction.runsStatements, !transaction.body.takesLocks else {
+      return false
+    }
+    if let route = transaction.route { return route == .local }
+    let levels: [IsolationLevel] =
+      region.sessions.map { transaction.levels(byDefault: $0.isolation.level) } ?? []
+    return ifReadsAreLocal && !levels.contains(.serializable)
+  }
+
+  package func begin(_ call: Call) -> SteppedTransaction {
+    SteppedTransaction(
+      call: call, isAtLast: engine.run.transactions[call.transaction].roundTrips == 1)
+  }
+
+  /// Sends a transaction's next round trip, or repeats the one that `nextRunnable` has named.
+  package func send(_ transaction: inout SteppedTransaction, draws: Draws, stride: Int) -> (
+    reply: Reply, draws: Draws
+  ) {
+    if !transaction.isWaiting { transaction.sentCount += 1 }
+    let call: Call = transaction.call
+    let step: Call.Step = Call.Step(
+      client: Int(call.number), attempt: 0, index: transaction.sentCount - 1, pause: 0)
+    let earlier: [Int] = holdings(of: call)
+    open(call)?.searchedTables = 0
+    let outcome: Outcome = execute(
+      call.request(step, transaction.isAtLast ? [] : .staysOpen), sequences: (draws, 0, stride))
+    transaction.isWaiting = outcome.execution.progress == .waiting
+    switch outcome.execution.progress {
+    case .waiting: return (.waiting, outcome.draws)
+    case .ended: return (.ended(outcome), outcome.draws)
+    case .conflict, .lost, .duplicate: return (.aborted, outcome.draws)
+    case .open:
+      let outlook: StatementOutlook? = outcome.execution.outlook
+      let count: Int? = engine.run.transactions[call.transaction].roundTrips
+      transaction.isAtLast = outlook?.isLast == true || count == transaction.sentCount + 1
+      let reply: Reply = .open(
+        pause: outlook?.pause ?? .zero, searchedTables: open(call)?.searchedTables ?? 0,
+        hasHeldMore: holdings(of: call) != earlier)
+      return (reply, outcome.draws)
+    }
+  }
+
+  private func open(_ call: Call) -> OpenTransaction? {
+    sessions.open.first { $0.call.number == call.number }
+  }
+
+  /// The numbers of an open transaction's changes, locks and snapshots.
+  package func holdings(of call: Call) -> [Int] {
+    guard let own = open(call) else { return [0, 0, 0] }
+    return [
+      own.session?.changes.count ?? 0, own.backend.locks.count, own.pinnedVersion == nil ? 0 : 1,
+    ]
+  }
+
+  /// The rows that an open transaction has read by their keys.
+  package func usedRows(of call: Call) -> [Key] { open(call)?.uses.map(\.key) ?? [] }
+
+  /// Ends a committed transaction, once the region has loaded its rows.
+  package func release(_ call: Call) { sessions.release(call.number) }
+
+  /// Returns the number of a call that has waited, and can go on.
+  package func nextRunnable() -> Int64? {
+    guard case .call(let number)? = sessions.nextRunnable() else { return nil }
+    return number
+  }
+
+  package func closeSessions() { region.sessions?.crash() }
+}

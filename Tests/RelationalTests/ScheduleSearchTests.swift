@@ -1,0 +1,165 @@
+// Races that need an exact order of statements, a stall, a standby that is behind, or a failover. Each has a fix that must pass.
+
+import Analysis
+import Experiments
+import Running
+import ScenarioFile
+import ScenarioHarness
+import Simulation
+import TestSupport
+import Testing
+
+@Suite struct ScheduleSearchTests {
+  struct Race: CustomTestStringConvertible {
+    let testDescription: String
+    var design = "regions: [a]\nstrategy: {kind: async-primary}"
+    let schema: String
+    let data: String
+    /// The entries of `transactions`. The fix replaces one part of them.
+    let transactions: String
+    let rule: String
+    let fix: (old: String, new: String)
+    let condition: String
+    let calls: Int
+
+    func scenario(isFixed: Bool) throws -> Scenario {
+      let text = """
+        \(design)
+        network: {latency: 30ms}
+        duration: 3s
+        workload:
+          kind: sql
+          dialect: postgresql
+          schema: "\(schema)"
+          data: "\(data)"
+          transactions: [\(isFixed ? transactions.replacing(fix.old, with: fix.new) : transactions)]
+        invariants: [{name: rule, sql: "\(rule)"}]
+        """
+      return try loadFirst(text, file: "test.yaml")
+    }
+  }
+
+  /// A count of two shelves, after some queries of a table that nothing writes.
+  private static func stocktaking(after harmless: Int) -> Race {
+    let queries = String(repeating: "SELECT name FROM sites WHERE id = 1; ", count: harmless)
+    return Race(
+      testDescription: "read skew after \(harmless) other queries",
+      schema: """
+        CREATE TABLE sites (id integer PRIMARY KEY, name text); CREATE TABLE shelves (id integer PRIMARY KEY, n integer); \
+        CREATE TABLE counts (id uuid PRIMARY KEY, total integer)
+        """,
+      data: "INSERT INTO sites VALUES (1, 'a'); INSERT INTO shelves VALUES (1, 50), (2, 50)",
+      transactions: """
+        {name: move, sql: "UPDATE shelves SET n = n - 1 WHERE id = 1; UPDATE shelves SET n = n + 1 WHERE id = 2"},
+          {name: count, isolation: read-committed, params: {id: uuid}, sql: "\(queries)SELECT n AS x FROM shelves WHERE id = 1; \
+        SELECT n AS y FROM shelves WHERE id = 2; INSERT INTO counts VALUES (:id, :x + :y)"}
+        """,
+      rule: "SELECT id FROM counts WHERE total <> 100", fix: ("read-committed", "repeatable-read"),
+      condition: "if count and move run at the same time", calls: 2)
+  }
+
+  private static let races: [Race] = [
+    stocktaking(after: 7), stocktaking(after: 40),
+    Race(
+      testDescription: "three requests pass one check",
+      schema: "CREATE TABLE lifts (id integer PRIMARY KEY, n integer)",
+      data: "INSERT INTO lifts VALUES (1, 0)",
+      transactions: """
+        {name: enter, isolation: serializable, sql: "SELECT n FROM lifts; COMMIT; ABORT IF :n >= 1; UPDATE lifts SET n = n + 1 WHERE true"}
+        """,
+      rule: "SELECT id FROM lifts WHERE n > 2", fix: ("WHERE true", "WHERE n < 1"),
+      condition: "if another call runs between the transactions of enter", calls: 3),
+    Race(
+      testDescription: "a lease expires",
+      schema: """
+        CREATE TABLE locks (id integer PRIMARY KEY, sent boolean, turn integer, until timestamptz); \
+        CREATE TABLE mails (id uuid PRIMARY KEY)
+        """,
+      data: "INSERT INTO locks VALUES (1, false, 0, '2000-01-01')",
+      transactions: """
+        {name: send, params: {id: uuid}, sql: "UPDATE locks SET until = now() + interval '10 minutes', turn = turn + 1 \
+        WHERE NOT sent AND until < now() RETURNING turn; COMMIT; ABORT IF :turn IS NULL; \
+        UPDATE locks SET sent = true WHERE true RETURNING id AS held; ABORT IF :held IS NULL; INSERT INTO mails VALUES (:id)"}
+        """,
+      rule: "SELECT count(*) FROM mails HAVING count(*) > 1",
+      fix: ("WHERE true", "WHERE turn = :turn"),
+      condition: "if send stalls for", calls: 2),
+    Race(
+      testDescription: "a standby is behind without a stated lag",
+      design: "regions: [a, b]\nstrategy: {kind: async-primary, reads: local}",
+      schema: "CREATE TABLE votes (id uuid PRIMARY KEY, voter integer)", data: "SELECT 1",
+      transactions: """
+        {name: vote, params: {id: uuid, me: client}, sql: "/* any */ SELECT count(*) AS k FROM votes WHERE voter = :me; COMMIT; \
+        ABORT IF :k > 0; INSERT INTO votes VALUES (:id, :me)"}
+        """,
+      rule: "SELECT voter FROM votes GROUP BY voter HAVING count(*) > 1",
+      fix: ("/* any */", "/* on: primary */"),
+      condition: "if vote reads from a standby that lacks an earlier commit", calls: 2),
+    Race(
+      testDescription: "a failover splits a request",
+      design: "regions: [a, b, c]\nstrategy: {kind: async-primary, failover: automatic}",
+      schema:
+        "CREATE TABLE payments (id uuid PRIMARY KEY); CREATE TABLE parcels (id uuid PRIMARY KEY)",
+      data: "SELECT 1",
+      transactions: """
+        {name: order, params: {id: uuid}, sql: "INSERT INTO payments VALUES (:id); COMMIT; INSERT INTO parcels VALUES (:id)"}
+        """,
+      rule: "SELECT id FROM parcels WHERE id NOT IN (SELECT id FROM payments)",
+      fix: ("COMMIT; ", ""),
+      condition: "if a failover loses a commit before order has ended", calls: 1),
+  ]
+
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: races))
+  func aRaceIsFoundWithItsCauseAndItsFewestCalls(_ race: Race) throws {
+    let scenario = try race.scenario(isFixed: false)
+    let conflict = try #require(try ConflictSearch(scenario).conflicts.first)
+    #expect(conflict.condition.hasPrefix(race.condition), "\(conflict.condition)")
+    #expect(conflict.script["script"]?.elements.count == race.calls, "\(conflict.script.flow)")
+    let replay = try runScenario(scenario.changed(by: conflict.overrides), seed: 1, .inMemory)
+    #expect(replay.validity(of: "rule") == "violated")
+  }
+
+  @Test(.slow, arguments: races) func itsFixPasses(_ race: Race) throws {
+    let search = try ConflictSearch(race.scenario(isFixed: true))
+    #expect(search.verdict == .holds, "\(search.gaps) \(search.conflicts.map(\.script.flow))")
+  }
+
+  /// A request reads a number, commits, and writes a function of it. A brute force runs all orders of three such requests.
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: 6, full: 100))
+  func theSearchFindsEachNumberThatABruteForceReaches(seed: Int) throws {
+    var random = Random(seed: UInt64(seed))
+    let programs = (0..<2).map { _ in
+      (stored: random.below(3), read: 1 + random.below(3), add: 1 + random.below(5))
+    }
+    /// - Parameter open: The program of each open request, and the number that it has read.
+    func reached(_ n: Int, open: [(Int, Int)], calls: Int, overlap: Int) -> Set<Int> {
+      var all: Set<Int> = [n]
+      for program in programs.indices where calls > 0 && open.count < overlap {
+        all.formUnion(reached(n, open: open + [(program, n)], calls: calls - 1, overlap: overlap))
+      }
+      for place in open.indices {
+        var rest = open
+        let (index, seen) = rest.remove(at: place)
+        let next =
+          (programs[index].stored * n + programs[index].read * seen + programs[index].add) % 1009
+        all.formUnion(reached(next, open: rest, calls: calls, overlap: overlap))
+      }
+      return all
+    }
+    let onlyByThree = reached(1, open: [], calls: 3, overlap: 3).subtracting(
+      reached(1, open: [], calls: 3, overlap: 2))
+    let target = try #require(
+      (onlyByThree.isEmpty ? reached(1, open: [], calls: 3, overlap: 3) : onlyByThree).max())
+    let entries = programs.map {
+      "{sql: \"SELECT n FROM t; COMMIT; UPDATE t SET n = (\($0.stored) * n + \($0.read) * :n + \($0.add)) % 1009\"}"
+    }
+    let race = Race(
+      testDescription: "", schema: "CREATE TABLE t (id integer PRIMARY KEY, n integer)",
+      data: "INSERT INTO t VALUES (1, 1)",
+      transactions: entries.joined(separator: ", "), rule: "SELECT id FROM t WHERE n = \(target)",
+      fix: ("", ""), condition: "", calls: 0)
+    #expect(
+      try ConflictSearch(race.scenario(isFixed: false)).verdict(on: "rule") == .violated,
+      "\(programs) \(target)")
+  }
+}
