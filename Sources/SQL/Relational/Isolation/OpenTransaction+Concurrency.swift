@@ -1,4 +1,5 @@
-// What a transaction sees, and what it waits for, at each isolation level. OpenTransaction+Spans.swift has the locks of spans.
+// What a transaction sees, and what it waits for, at each isolation level. OpenTransaction+Spans.swift has the locks of spans,
+// and NextKeyLocks.swift those of InnoDB.
 
 import Histories
 import SQLExecution
@@ -128,9 +129,13 @@ extension OpenTransaction: SQLConcurrency {
     uses.append(RowUse(statement: statement, key: key, row: row))
   }
 
-  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws {
+  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int)
+    throws
+  {
     guard let serializable, !journal.isReplaying else { return }
-    try region.conflicts.noteSearch(by: serializable, of: table, matching: lookup, values)
+    try region.conflicts.noteSearch(
+      by: serializable, of: table, matching: lookup, values,
+      seesAllCommits: version > pinnedVersion ?? .max)
     try requireSerializable()
   }
 

@@ -24,6 +24,8 @@ final class ReadWriteConflicts {
     fileprivate(set) var isDoomed: Bool = false
     /// By table.
     fileprivate var searches: [Int: Searches] = [:]
+    /// If it has, a repeated search can find conflicts that the first one did not.
+    fileprivate var hasReadPastSnapshot: Bool = false
     fileprivate var hasWritten: Bool = false
     /// For each table that it has changed, the old versions of those rows, and the new ones that are in the indexes.
     fileprivate var rows: [Int: [[SQLValue]]] = [:]
@@ -68,22 +70,27 @@ final class ReadWriteConflicts {
     members.lazy.filter { $0 !== member && !$0.isDoomed && $0.visible > member.snapshot }
   }
 
+  /// - Parameter seesAllCommits: Whether it reads past its transaction's snapshot, as the search for a row's children does.
   func noteSearch(
-    by reader: Member, of table: Int, matching lookup: RowLookup, _ values: [SQLValue]
+    by reader: Member, of table: Int, matching lookup: RowLookup, _ values: [SQLValue],
+    seesAllCommits: Bool
   ) throws {
     let places: [Int] = indexedTerms(of: lookup, in: schema.tables[table])
     let (columns, key): ([Int], [SQLValue]) = (
       places.map { lookup.terms[$0].columns[0] }, places.map { values[$0] }
     )
-    guard reader.searches[table]?[columns]?[key]?.contains(lookup.range) != true else { return }
+    let isKnown: Bool = reader.searches[table]?[columns]?[key]?.contains(lookup.range) == true
+    guard !isKnown || reader.hasReadPastSnapshot else { return }
+    if seesAllCommits { reader.hasReadPastSnapshot = true }
     let isScan: Bool = columns.isEmpty && lookup.range == nil
     func finds(_ row: [SQLValue]) -> Bool {
       columns.map { row[$0] } == key && lookup.range?.contains(row) != false
     }
-    for writer in rivals(of: reader) {
+    for writer in rivals(of: reader) where !seesAllCommits || writer.visible == .max {
       guard let rows = writer.rows[table], isScan || rows.contains(where: finds) else { continue }
       try addConflict(from: reader, to: writer, foundBy: reader)
     }
+    guard !isKnown else { return }
     reader.searches[table, default: [:]][columns, default: [:]][key, default: []].append(
       lookup.range)
   }

@@ -113,7 +113,9 @@ extension Scan {
     else { return }
     range.slice = RangeSearch.Slice(isDescending: isDescending, end: last?.values[range.column])
     let lookup: RowLookup = range.narrowing(whole.lookup, frame)
-    try whole.eachKey(frame) { try concurrency.noteSearch(of: whole.table, matching: lookup, $0) }
+    try whole.eachKey(frame) {
+      try concurrency.noteSearch(of: whole.table, matching: lookup, $0, at: frame.snapshot.version)
+    }
   }
 }
 

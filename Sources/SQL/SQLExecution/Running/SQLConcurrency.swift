@@ -41,8 +41,9 @@ package protocol SQLConcurrency: AnyObject {
 
   /// Notes that a result depends on one version of a row, or on its absence.
   func noteRead(of table: Int, key: [SQLValue], at version: Int)
-  /// Notes that a result depends on which rows match.
-  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws
+  /// Notes that a result depends on which rows match at a version.
+  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int)
+    throws
   func note(_ change: SessionChange) throws
   /// Notes that the new row of a change has reached its indexes, after any waits for its unique keys.
   func noteEntries(of change: SessionChange) throws

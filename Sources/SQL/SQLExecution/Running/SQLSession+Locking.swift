@@ -41,7 +41,7 @@ extension SQLSession {
     let found: [TableRow] = try rows(
       of: table, matching: lookup, values, snapshot: Snapshot(version: version))
     guard let concurrency else { return found }
-    try concurrency.noteSearch(of: table, matching: lookup, values)
+    try concurrency.noteSearch(of: table, matching: lookup, values, at: version)
     try concurrency.lock(table: table, .rowShare, .wait)
     return try found.compactMap { try lock($0, of: table, mode)?.row }.filter {
       try matches($0.values, lookup, values)

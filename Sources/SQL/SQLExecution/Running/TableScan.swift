@@ -45,7 +45,9 @@ final class TableScan: Sendable {
     }
     try eachKey(frame) { key in
       if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }
-      if slice == nil { try session.concurrency?.noteSearch(of: table, matching: lookup, key) }
+      if slice == nil {
+        try session.concurrency?.noteSearch(of: table, matching: lookup, key, at: snapshot.version)
+      }
       let earlier: Int = frame.lockableRows
       if let lock {
         try session.eachLockedRow(

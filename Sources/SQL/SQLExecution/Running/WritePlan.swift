@@ -186,7 +186,7 @@ struct WritePlan: Sendable {
         || session.lock(existing, of: table, isIgnored ? .forShare : mode)?.isChanged == false
       {
         if let (lookup, key) = arbiter {
-          try concurrency.noteSearch(of: table, matching: lookup, key)
+          try concurrency.noteSearch(of: table, matching: lookup, key, at: frame.snapshot.version)
         }
         try concurrency.requireInSnapshot(existing.values, of: table)
         return existing
