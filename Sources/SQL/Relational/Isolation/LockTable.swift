@@ -8,7 +8,7 @@ struct Lock: Equatable {
   enum Resource: Hashable {
     case row(Key)
     /// An entry of one of InnoDB's secondary indexes.
-    case entry(hash: Int)
+    case entry(hash: UInt64)
     case table(Int)
     /// All tables of a region. DDL takes it exclusively.
     case schema

@@ -7,6 +7,7 @@ import Histories
 import SQLExecution
 import SQLSyntax
 import SQLTypes
+import Simulation
 
 /// The locks of one transaction. Those on entries are in the region's `LockTable`.
 final class NextKeyLocks: EntryLocking {
@@ -21,6 +22,20 @@ final class NextKeyLocks: EntryLocking {
   private struct Prefix: Hashable {
     let index: TableIndex.ID
     let values: [SQLValue]
+
+    var hash: UInt64 {
+      var digest: Digest = Digest()
+      digest.mix(Int64(index.table))
+      digest.mix(Int64(index.number))
+      for value in values {
+        if case .integer(let whole) = value {
+          digest.mix(whole)
+        } else {
+          digest.mix(Row(Datum.text(value.identity)))
+        }
+      }
+      return digest.short
+    }
   }
 
   private unowned let transaction: OpenTransaction
@@ -267,7 +282,7 @@ final class NextKeyLocks: EntryLocking {
     let row: Key? = index.isClustered ? region.storage.key(of: index.id.table, entry.values) : nil
     return Lock(
       resource: row.map { .row($0) }
-        ?? .entry(hash: Prefix(index: index.id, values: entry.values).hashValue),
+        ?? .entry(hash: Prefix(index: index.id, values: entry.values).hash),
       mode: isExclusive ? .forUpdate : .forShare)
   }
 

@@ -8,7 +8,7 @@ package struct TableIndex: Sendable {
   package struct ID: Hashable, Sendable {
     package let table: Int
     /// The clustered index has 0.
-    let number: Int
+    package let number: Int
   }
 
   package let id: ID
