@@ -44,7 +44,7 @@ import Testing
     ("postgres-streaming", accounts),
     (
       "mysql-semi-sync",
-      "CREATE TABLE `t` (`id` int NOT NULL, `N` int, PRIMARY KEY (`id`)) ENGINE=InnoDB"
+      "CREATE TABLE `t` (`id` int NOT NULL, `n` int, PRIMARY KEY (`id`)) ENGINE=InnoDB"
     ),
   ])
   func aPresetLosesTheUpdateThatItsProductLoses(preset: String, schema: String) throws {
@@ -64,7 +64,7 @@ import Testing
 
   @Test(arguments: [
     "INSERT INTO t (n) VALUES (1)", "INSERT INTO t VALUES (NULL, 1, 'a')",
-    "UPDATE t SET note = :u WHERE id = 1", "UPDATE t SET n = ifnull(n, 0) WHERE id = 1",
+    "UPDATE t SET note = :u WHERE id = 1", "UPDATE t SET n = ifnull(n, 0) + 1 WHERE id = 1",
   ])
   func sqlThatReliesOnSQLiteStaysThereWithAGap(sql: String) throws {
     let rule = "invariants: [{name: small, sql: SELECT id FROM t WHERE n < 0}]"
@@ -76,6 +76,15 @@ import Testing
     #expect(longer.validity(of: "no-lost-writes") == "holds")
     let ordered = text("cockroachdb-region-survival", "\(Self.add); \(sql)", more: rule)
     #expect(try loadFirst(ordered, file: "test.yaml").gaps.isEmpty)
+  }
+
+  @Test func givenAndGeneratedKeysOfMySQLStayInSQLite() throws {
+    let schema = "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY, n int)"
+    let generated = "INSERT INTO t (n) VALUES (0)"
+    #expect(try dialect(text("galera", schema: schema, generated)) == .postgresql)
+    #expect(
+      try dialect(text("galera", schema: schema, "INSERT INTO t VALUES (50, 0); \(generated)"))
+        == .sqlite)
   }
 
   @Test func theShopOfEarlierReleasesStillRuns() throws {
@@ -111,8 +120,9 @@ import Testing
         "mysql-semi-sync", schema: schema, data: data, sql, workload: "dialect: postgresql",
         more: "invariants: [{name: rows, expect: some, when: at-end, sql: \"\(rule)\"}]")
       let run = try simulate(source)
+      guard run.measures.requests.ok > 0 else { return true }
       #expect(run.validity(of: "rows") == "holds", "\(sql)")
-      return run.measures.requests.ok == 0
+      return false
     }
     #expect(try failures("INSERT INTO users (email) VALUES ('ADA@example.com')"))
     #expect(try failures("UPDATE users SET credit = credit - 1 WHERE email = 'ada@example.com'"))

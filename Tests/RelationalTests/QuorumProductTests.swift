@@ -24,7 +24,7 @@ import Testing
       duration: 3s
       workload:
         kind: sql
-        dialect: \(dialect)
+        \(dialect == "sqlite" ? "isolation: serial" : "dialect: postgresql")
         \(more.contains("script:") ? "" : "think: \(think)")
         clients-per-region: 2
         schema: "\(schema)"

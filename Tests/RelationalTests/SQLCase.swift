@@ -29,6 +29,8 @@ struct SQLCase {
     let turns = script.enumerated().map {
       "{at: \($0 + 3)s, client: \($1.region)/0, sql: \(Self.quoted($1.sql))}"
     }
+    // Unless a case names a dialect, it tests SQLite's, whatever its preset is.
+    let workload = workload.contains("dialect") ? workload : workload + ", isolation: serial"
     let faults = "faults: [{at: 2s, for: \(script.count + 2)s, isolate: a}]"
     return """
       regions: [\(regions.joined(separator: ", "))]

@@ -24,7 +24,7 @@ struct SQLScript {
       regions: [\(regions.joined(separator: ", "))]
       network: {latency: 40ms}
       strategy: \(strategy)
-      workload: {kind: sql, schema: "\(schema)\\n", data: "\(data)\\n"}
+      workload: {kind: sql, isolation: serial, schema: "\(schema)\\n", data: "\(data)\\n"}
       duration: 7s
       faults: [\(faults)]
       script: [\(script.joined(separator: ", "))]

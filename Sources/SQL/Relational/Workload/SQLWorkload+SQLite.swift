@@ -8,8 +8,14 @@ extension SQLWorkload {
   /// Whether SQL that loads in PostgreSQL's dialect would fail there, because it expects SQLite's keys or its lenient types.
   package var reliesOnSQLite: Bool {
     guard let schema = database?.model else { return false }
-    return trials.contains(where: \.hasError)
-      || transactions.contains { $0.leavesKeyToSQLite(in: schema) }
+    let inserts: [KeyOfInsert] = transactions.flatMap { $0.keysOfInserts(in: schema) }
+    let tablesWithGivenKeys: Set<String> = Set(inserts.filter { $0.source == .given }.map(\.table))
+    // MySQL's AUTO_INCREMENT continues above a key that an insert has given. Only SQLite's dialect does that too.
+    let mixesKeys: Bool = inserts.contains {
+      $0.source == .byDefault && tablesWithGivenKeys.contains($0.table)
+    }
+    return trials.contains(where: \.hasError) || inserts.contains { $0.source == .missing }
+      || mixesKeys && SQLDialect.detect(application.sources[0].text) == .mysql
   }
 
   /// Returns a gap for each transaction that runs whole, although a product would let others overlap it.
@@ -30,6 +36,18 @@ extension SQLWorkload {
   }
 }
 
+/// Where an insert gets the value of a primary key of one column.
+private struct KeyOfInsert {
+  enum Source {
+    case given, byDefault
+    /// It is NULL, so only SQLite chooses a value.
+    case missing
+  }
+
+  let table: String
+  let source: Source
+}
+
 extension SQLTransaction {
   /// Whether it is one query, or one write that needs no other row. Any server runs those in one step.
   fileprivate var isOneStep: Bool {
@@ -44,20 +62,23 @@ extension SQLTransaction {
     }
   }
 
-  /// Whether an insert omits an integer key that has no default, or sets it to NULL. SQLite then chooses a value.
-  fileprivate func leavesKeyToSQLite(in schema: DatabaseSchema) -> Bool {
-    queries.contains { query in
+  fileprivate func keysOfInserts(in schema: DatabaseSchema) -> [KeyOfInsert] {
+    queries.compactMap { query in
       guard case .write(let write) = query.body, write.kind == .insert,
         let table = schema.declared.tables.first(where: { $0.name == write.table.text }),
         let keyNames = table.primaryKey?.columnNames, keyNames.count == 1,
         let key = table.column(keyNames[0])
-      else { return false }
+      else { return nil }
       let names: [String] = write.columns?.map(\.last) ?? table.columns.map(\.name.last)
       guard let place = names.firstIndex(of: keyNames[0]), let rows = write.rows else {
-        return table.columns[key].defaultValue == nil
+        let hasDefault: Bool = table.columns[key].defaultValue != nil
+        return KeyOfInsert(table: table.name, source: hasDefault ? .byDefault : .missing)
       }
-      guard case .values(let values) = rows.body else { return false }
-      return values.contains { place < $0.count && $0[place].isNull }
+      guard case .values(let values) = rows.body else {
+        return KeyOfInsert(table: table.name, source: .given)
+      }
+      let hasNull: Bool = values.contains { place < $0.count && $0[place].isNull }
+      return KeyOfInsert(table: table.name, source: hasNull ? .missing : .given)
     }
   }
 }
