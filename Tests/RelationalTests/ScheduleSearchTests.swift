@@ -70,6 +70,18 @@ import Testing
       rule: "SELECT id FROM lifts WHERE n > 2", fix: ("WHERE true", "WHERE n < 1"),
       condition: "if another call runs between the transactions of enter", calls: 3),
     Race(
+      testDescription: "a connection's lock is released too early",
+      schema: "CREATE TABLE keys (id uuid PRIMARY KEY)", data: "SELECT 1;",
+      transactions: """
+        {name: issue, params: {id: uuid}, sql: "SELECT pg_advisory_lock(1); COMMIT; SELECT count(*) AS k FROM keys; \
+        COMMIT; SELECT pg_advisory_unlock(1); COMMIT; INSERT INTO keys SELECT :id WHERE :k = 0; COMMIT; SELECT pg_advisory_unlock(2)"}
+        """,
+      rule: "SELECT count(*) FROM keys HAVING count(*) > 1",
+      fix: (
+        "unlock(1); COMMIT; INSERT INTO keys SELECT :id WHERE :k = 0; COMMIT; SELECT pg_advisory_unlock(2)",
+        "unlock(2); COMMIT; INSERT INTO keys SELECT :id WHERE :k = 0; COMMIT; SELECT pg_advisory_unlock(1)"
+      ), condition: "if another call runs between the transactions of issue", calls: 2),
+    Race(
       testDescription: "a lease expires",
       schema: """
         CREATE TABLE locks (id integer PRIMARY KEY, sent boolean, turn integer, until timestamptz); \
@@ -87,7 +99,7 @@ import Testing
     Race(
       testDescription: "a standby is behind without a stated lag",
       design: "regions: [a, b]\nstrategy: {kind: async-primary, reads: local}",
-      schema: "CREATE TABLE votes (id uuid PRIMARY KEY, voter integer)", data: "SELECT 1",
+      schema: "CREATE TABLE votes (id uuid PRIMARY KEY, voter integer)", data: "SELECT 1;",
       transactions: """
         {name: vote, params: {id: uuid, me: client}, sql: "/* any */ SELECT count(*) AS k FROM votes WHERE voter = :me; COMMIT; \
         ABORT IF :k > 0; INSERT INTO votes VALUES (:id, :me)"}
@@ -100,7 +112,7 @@ import Testing
       design: "regions: [a, b, c]\nstrategy: {kind: async-primary, failover: automatic}",
       schema:
         "CREATE TABLE payments (id uuid PRIMARY KEY); CREATE TABLE parcels (id uuid PRIMARY KEY)",
-      data: "SELECT 1",
+      data: "SELECT 1;",
       transactions: """
         {name: order, params: {id: uuid}, sql: "INSERT INTO payments VALUES (:id); COMMIT; INSERT INTO parcels VALUES (:id)"}
         """,

@@ -8,6 +8,8 @@ import Simulation
 /// A transaction that the search has begun to send.
 package struct SteppedTransaction {
   package let call: Call
+  /// The connection, which the transactions of one request share.
+  fileprivate let client: Int
   /// The round trips that it has sent, with the one that waits.
   package fileprivate(set) var sentCount: Int = 0
   package fileprivate(set) var isWaiting: Bool = false
@@ -43,6 +45,13 @@ extension TrialRegion {
       && transaction.levels(byDefault: isolation.level).contains { $0 != .serializable }
   }
 
+  /// Whether a call can take locks that only a session keeps.
+  package func takesLocks(_ call: Call) -> Bool {
+    region.sessions != nil && engine.run.transactions[call.transaction].body.takesLocks
+  }
+
+  package func holdsLocks(client: Int) -> Bool { sessions.holdsLocks(client: client) }
+
   /// Whether a client sends a call to its own region, although that is a standby.
   package func canRunOnStandby(_ call: Call, ifReadsAreLocal: Bool) -> Bool {
     let transaction: SQLTransaction = engine.run.transactions[call.transaction]
@@ -55,9 +64,10 @@ extension TrialRegion {
     return ifReadsAreLocal && !levels.contains(.serializable)
   }
 
-  package func begin(_ call: Call) -> SteppedTransaction {
+  package func begin(_ call: Call, client: Int) -> SteppedTransaction {
     SteppedTransaction(
-      call: call, isAtLast: engine.run.transactions[call.transaction].roundTrips == 1)
+      call: call, client: client,
+      isAtLast: engine.run.transactions[call.transaction].roundTrips == 1)
   }
 
   /// Sends a transaction's next round trip, or repeats the one that `nextRunnable` has named.
@@ -67,7 +77,7 @@ extension TrialRegion {
     if !transaction.isWaiting { transaction.sentCount += 1 }
     let call: Call = transaction.call
     let step: Call.Step = Call.Step(
-      client: Int(call.number), attempt: 0, index: transaction.sentCount - 1, pause: 0)
+      client: transaction.client, attempt: 0, index: transaction.sentCount - 1, pause: 0)
     let earlier: [Int] = holdings(of: call)
     open(call)?.searchedTables = 0
     let outcome: Outcome = execute(

@@ -45,7 +45,7 @@ final class Backend {
   /// In the order of their acquisition.
   fileprivate(set) var locks: [Lock] = []
   /// The advisory locks that outlast a transaction, once for each time that they were taken.
-  fileprivate var connectionLocks: [Lock] = []
+  fileprivate(set) var connectionLocks: [Lock] = []
   var wait: Wait?
   /// Whether it goes ahead of other waiters, because waiting behind them would be a deadlock.
   var jumpsQueue: Bool = false

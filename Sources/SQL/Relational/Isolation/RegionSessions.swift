@@ -303,6 +303,9 @@ final class RegionSessions: SQLSessions {
     end(transaction)
   }
 
+  /// Whether a client has advisory locks that outlast its transactions.
+  func holdsLocks(client: Int) -> Bool { clients[client]?.backend.connectionLocks.isEmpty == false }
+
   func isOpen(_ call: Call) -> Bool { transaction(of: call) != nil }
 
   func level(of call: Call) -> IsolationChoice? {

@@ -64,6 +64,7 @@ extension PostgreSQLEngine {
     let (session, transaction) = (storage.openSession(), run.transactions[call.transaction])
     let store: PostgreSQLCells? = cells.map { PostgreSQLCells($0, storage) }
     (session.log, session.cells) = (log, store)
+    session.assumesFreeLocks = log != nil && openTransactions != nil
     session.isOnStandby = call.isOnNamedStandby
     session.readsReplicatedRows = call.traits.contains(.onStandby)
     defer {

@@ -100,13 +100,14 @@ extension SQLSession {
 
   package func acquire(_ lock: AdvisoryLock, _ policy: WaitPolicy) throws -> Bool {
     if let concurrency { return try concurrency.acquire(lock, policy) }
-    guard !lock.outlastsTransaction else { throw Self.needsIsolation }
+    guard !lock.outlastsTransaction || assumesFreeLocks else { throw Self.needsIsolation }
     return true
   }
 
   package func release(_ lock: AdvisoryLock) throws -> Bool {
-    guard let concurrency else { throw Self.needsIsolation }
-    return try concurrency.release(lock)
+    if let concurrency { return try concurrency.release(lock) }
+    guard assumesFreeLocks else { throw Self.needsIsolation }
+    return true
   }
 
   private static let needsIsolation: SQLFailure = .unsupported(

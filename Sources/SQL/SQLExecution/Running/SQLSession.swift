@@ -170,6 +170,8 @@ package final class SQLSession {
   package var isOnStandby: Bool = false
   /// Whether all its rows come from replication, which does not carry the IDs of transactions.
   package var readsReplicatedRows: Bool = false
+  /// Whether it gets every advisory lock, because the search for conflicts runs its call alone.
+  package var assumesFreeLocks: Bool = false
   private var (commands, depth) = (0, 0)
   var drawn: [(sequence: String, value: Int64)] = []
 

@@ -72,7 +72,7 @@ final class GroupSearch {
       }
     budget = min(mostWork, Self.workPerTransaction * max(2, group.count) / (rules.isEmpty ? 10 : 1))
     survey = Survey(group, runner, callers: callers)
-    probe = ParameterProbe(group, runner)
+    probe = ParameterProbe(group, runner, findings)
     conditions = OpenConditions(group, runner, findings)
   }
 
@@ -101,6 +101,8 @@ final class GroupSearch {
       search(shape, share: share, in: passes, &coverage)
     }
     searchCycles(for: models, &coverage)
+    conditions.report(to: &coverage, exposed: self.rules(exposedBy:))
+    searchSchedules(in: layouts)
     for transaction in group {
       let reason: String =
         "\(transaction.name) never changed a row. Check the parameters and the data"
@@ -111,8 +113,6 @@ final class GroupSearch {
       }
       coverage.keys[transaction.name] = keyParameters(of: transaction)
     }
-    conditions.report(to: &coverage, exposed: self.rules(exposedBy:))
-    searchSchedules(in: layouts)
     for gap in findings.gaps { coverage.add(gap) }
     coverage.preventions = (coverage.preventions + findings.preventions).distinct
     coverage.waits = (coverage.waits + group.flatMap(\.waits)).distinct.sorted()

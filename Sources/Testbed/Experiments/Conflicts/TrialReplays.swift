@@ -254,7 +254,8 @@ final class TrialReplays: TrialJudge {
     conflicts.append(
       ConflictSearch.Conflict(
         check: check, transactions: trial.transactions, scenario: plain.base,
-        sideCount: trial.sides.count, cause: trial.cause, needsFault: tree["faults"] != nil,
+        sideCount: trial.sides.count, cause: trial.cause ?? Self.failover(in: trial, timetable),
+        needsFault: tree["faults"] != nil,
         splitsRequest: trial.splitsRequest || splitsRequest && !trial.turns.isEmpty
           || trial.brokenMidway.contains(check),
         message: outcome.broken[check] ?? "",
@@ -262,6 +263,16 @@ final class TrialReplays: TrialJudge {
         overrides: plain.overrides.filter { !replaced.contains($0) }
           + entries.map { "\($0.name)=\($0.value.flow)" }))
     hasEnough = wanted?.allSatisfy(conflicts.map(\.check).contains) == true
+  }
+
+  /// Returns the cause of a conflict between calls that only a failover has kept apart.
+  private static func failover(in trial: ConflictTrial, _ timetable: TrialScheduler.Timetable)
+    -> String?
+  {
+    guard trial.kind == .failover, trial.isConcurrent, !timetable.faults.isEmpty else { return nil }
+    let names: [String] = trial.transactions
+    return "if a failover comes between "
+      + (names.count == 1 ? "two calls of \(names[0])" : names.joined(separator: " and "))
   }
 
   // MARK: One run

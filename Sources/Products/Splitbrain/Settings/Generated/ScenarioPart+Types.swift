@@ -1002,6 +1002,11 @@ extension ScenarioPart {
     indexBeforeEffects = "index-before-effects"
   }
 
+  /// A value of `read-locks`.
+  public enum ReadLocks: String, Sendable, SettingChoice {
+    case omitted = "", columns, rows
+  }
+
   /// A value of `reads`.
   public enum Reads: String, Sendable, SettingChoice {
     case omitted = "", eventual, strong
@@ -1335,6 +1340,7 @@ extension ScenarioPart {
     ///   - op: With a key-value workload, the operation to run instead of a drawn one: read, write, cas, insert, remove, add, append.
     ///   - params: The values of that transaction's parameters; the others are drawn.
     ///   - pauseAfter: With an isolation level, the number of statements after which the call waits for resume-at.
+    ///   - pauses: With an isolation level, points such as {in: 2, after: 1, until: 3s} at which the call waits within a transaction.
     ///   - randomSeed: Selects the call's random numbers, whatever the run's seed.
     ///   - resumeAt: The time at which a call goes on after pause-after.
     ///   - skip: The time by which now() jumps ahead just before this call, for good and in every region (default: 0s).
@@ -1344,13 +1350,13 @@ extension ScenarioPart {
     public init(
       client: String, arrival: Int? = nil, at: Duration? = nil, continueAt: [String]? = nil, draw: Int? = nil,
       expected: String? = nil, key: String? = nil, op: String? = nil, params: Setting? = nil, pauseAfter: Int? = nil,
-      randomSeed: Int? = nil, resumeAt: Duration? = nil, skip: Duration? = nil, sql: String? = nil, transaction: String? = nil,
-      value: String? = nil
+      pauses: Setting? = nil, randomSeed: Int? = nil, resumeAt: Duration? = nil, skip: Duration? = nil, sql: String? = nil,
+      transaction: String? = nil, value: String? = nil
     ) {
       setting = Setting(omittingNil: [
         "client": client, "arrival": arrival, "at": at, "continue-at": continueAt, "draw": draw, "expected": expected, "key": key,
-        "op": op, "params": params, "pause-after": pauseAfter, "random-seed": randomSeed, "resume-at": resumeAt, "skip": skip,
-        "sql": sql, "transaction": transaction, "value": value
+        "op": op, "params": params, "pause-after": pauseAfter, "pauses": pauses, "random-seed": randomSeed, "resume-at": resumeAt,
+        "skip": skip, "sql": sql, "transaction": transaction, "value": value
       ])
     }
   }

@@ -311,8 +311,10 @@ extension StrategySetting {
   ///   - members: The initial voting members (default: all regions).
   ///   - nextLeaders: The regions that lead a shard while its own cannot, the best first (default: any).
   ///   - ownTime: The time that the product spends on a request besides its replication, in place of a preset's published default.
+  ///   - parallelCommits: With clock: hybrid, whether a SQL transaction on several shards commits in one round of consensus (default: false).
   ///   - preVote: Whether a candidate checks that it could win before it starts an election (PreVote) (default: true).
   ///   - promises: Limits the strategy's promises to these guarantees; others are checked only if expected.
+  ///   - readLocks: What a SQL transaction locks in a row that it only reads (default: columns).
   ///   - reads: What read-only transactions see. strong: the latest data, after an entry in the log. lease: the same, under the leader's lease. stale: an older snapshot (default: strong).
   ///   - requestTimeout: How long a region keeps trying to serve a client's request (default: 5s).
   ///   - retain: Number of applied log entries that a region retains; the log grows to twice this size (default: 1000).
@@ -326,16 +328,18 @@ extension StrategySetting {
     clockUncertainty: Duration? = nil, commitWait: Bool? = nil, electionJitter: Duration? = nil,
     electionTimeout: Duration? = nil, heartbeat: Duration? = nil, leaders: String? = nil,
     members: (any OneOrMoreStrings)? = nil, nextLeaders: [String]? = nil, ownTime: ScenarioPart.OwnTime? = nil,
-    preVote: Bool? = nil, promises: [String]? = nil, reads: ScenarioPart.CommitWaitReads = .omitted,
+    parallelCommits: Bool? = nil, preVote: Bool? = nil, promises: [String]? = nil,
+    readLocks: ScenarioPart.ReadLocks = .omitted, reads: ScenarioPart.CommitWaitReads = .omitted,
     requestTimeout: Duration? = nil, retain: Int? = nil, shards: Int? = nil, snapshotRows: Int? = nil,
     staleness: Duration? = nil, variant: ScenarioPart.CommitWaitVariant = .omitted, voters: Int? = nil
   ) -> Self {
     Self(Setting(omittingNil: [
       "kind": "commit-wait", "batch": batch, "check-quorum": checkQuorum, "clock": clock, "clock-uncertainty": clockUncertainty,
       "commit-wait": commitWait, "election-jitter": electionJitter, "election-timeout": electionTimeout, "heartbeat": heartbeat,
-      "leaders": leaders, "members": members, "next-leaders": nextLeaders, "own-time": ownTime, "pre-vote": preVote,
-      "promises": promises, "reads": reads, "request-timeout": requestTimeout, "retain": retain, "shards": shards,
-      "snapshot-rows": snapshotRows, "staleness": staleness, "variant": variant, "voters": voters
+      "leaders": leaders, "members": members, "next-leaders": nextLeaders, "own-time": ownTime,
+      "parallel-commits": parallelCommits, "pre-vote": preVote, "promises": promises, "read-locks": readLocks, "reads": reads,
+      "request-timeout": requestTimeout, "retain": retain, "shards": shards, "snapshot-rows": snapshotRows,
+      "staleness": staleness, "variant": variant, "voters": voters
     ]))
   }
 

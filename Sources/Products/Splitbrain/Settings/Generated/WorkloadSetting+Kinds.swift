@@ -734,7 +734,7 @@ extension WorkloadSetting {
   ///   - clientsPerRegion: Number of clients in each region; with a rate, it is only the region's share of the load (default: 5).
   ///   - data: The initial rows: INSERT statements or a file of them, a SQLite database, a CSV file with the name of its table, or a list of files; with dialect: postgresql, also COPY and the output of pg_dump.
   ///   - deadlockTimeout: With an isolation level, how long a statement waits for a lock before it looks for a deadlock (default: 1s).
-  ///   - dialect: The language of the data, transactions, script and invariants; postgresql also gives the schema its real types (default: sqlite).
+  ///   - dialect: The language of the data, transactions, script and invariants; postgresql also gives the schema its real types, and a server's preset selects it if the SQL loads there (default: sqlite).
   ///   - gaps: The input that init could not put into the scenario, each with place, reason and perhaps table; a rule that a gap can touch is unknown.
   ///   - isolation: The level at which transactions overlap; the default is that of the design with dialect: postgresql, and otherwise serial (default: default).
   ///   - operations: Total number of operations after which the clients stop (default: run for the whole duration).

@@ -29,11 +29,12 @@ struct ParameterProbe {
 
   private let group: [SearchedTransaction]
   private let runner: CallRunner
+  private let findings: Findings
   /// By transaction and place.
   private var effects: [[Int]: Effects] = [:]
 
-  init(_ group: [SearchedTransaction], _ runner: CallRunner) {
-    (self.group, self.runner) = (group, runner)
+  init(_ group: [SearchedTransaction], _ runner: CallRunner, _ findings: Findings) {
+    (self.group, self.runner, self.findings) = (group, runner, findings)
   }
 
   /// Probes the new examples, including those that it finds itself.
@@ -65,13 +66,15 @@ struct ParameterProbe {
     // The example's call can have the number of another state.
     let own: Attempt = run(example.plan, like: example)
     transaction.mostWrites = max(transaction.mostWrites, own.writes.count)
-    for place in transaction.choices {
+    // One example of a long request can need more work than a short search has.
+    for place in transaction.choices where !findings.isOver {
       let near: Attempt = run(own.plan.nudged(at: place), like: own)
       note(near, beside: own, in: &effects[[transaction.index, place], default: Effects()])
-      for position in aims(from: own, near, at: place) {
+      for position in aims(from: own, near, at: place) where !findings.isOver {
         _ = run(own.plan.with(position, at: place), like: own)
       }
     }
+    guard !findings.isOver else { return }
     probeChance(own)
     ClockProbe(runner).probe(own)
   }

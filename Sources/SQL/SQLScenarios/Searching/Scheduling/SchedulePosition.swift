@@ -28,6 +28,8 @@ struct OpenRequest {
   var progress: CallProgress
   /// Nil between its transactions.
   var transaction: SteppedTransaction?
+  /// Whether its connection has kept an advisory lock after a transaction.
+  var holdsLocks: Bool = false
   /// A hash of all that can have changed the replies of its open transaction.
   fileprivate var observed: Digest = Digest()
 
@@ -117,7 +119,8 @@ final class SchedulePosition {
     origin = (earlier, step)
   }
 
-  var hasOpenTransactions: Bool { requests.contains { $0.transaction != nil } }
+  /// Whether the sessions have state that `state` lacks.
+  var hasSessions: Bool { requests.contains { $0.transaction != nil || $0.holdsLocks } }
 
   /// The positions after each step, this one last.
   var path: [SchedulePosition] {
@@ -155,6 +158,7 @@ final class SchedulePosition {
   func removeEndedRequests(_ runner: CallRunner) {
     for request in requests where request.progress.next == nil {
       let length: Int = state.length
+      runner.noteWrites(of: request.progress)
       state = runner.finish(request.progress, in: SearchState(like: state))
       state.length = length
     }

@@ -22,12 +22,12 @@ final class ScheduleSearch {
     Scope(calls: 4, overlap: 2, values: 1), Scope(calls: 5, overlap: 3, values: 1),
     Scope(calls: 2, overlap: 2, values: 2), Scope(calls: 4, overlap: 2, values: 2),
   ]
-  private static let callsOfWalk: Int = 20
+  private static let mostCallsOfWalk: Int = 20
   private static let mostValuesOfWalk: Int = 5
   /// The chance that a walk stays with the request that it has just advanced, so that the others stall.
   private static let stickiness: Int = 60
   /// The walks end after so many in a row that have reached no new rows.
-  private static let mostIdleWalks: Int = 20
+  private static let mostIdleWalks: Int = 50
   /// A rule is given up after so many schedules that the simulator could not replay.
   private static let mostFailedReplays: Int = 3
 
@@ -104,13 +104,19 @@ final class ScheduleSearch {
 
   private func walk(_ random: inout Random) {
     let values: Int = 1 + random.below(Self.mostValuesOfWalk)
+    let calls: Int = 2 + random.below(Self.mostCallsOfWalk - 1)
+    // One transaction can undo the states that another needs, so a walk leaves some out.
+    let kept: SearchedTransaction = random.pick(scheduler.group)
+    let transactions: [SearchedTransaction] = scheduler.group.filter {
+      $0 === kept || random.below(3) > 0
+    }
     var position: SchedulePosition = scheduler.start
     var last: Int?
     while !isOver {
       var steps: [ScheduleStep] = scheduler.continuations(of: position)
-      if position.callCount < Self.callsOfWalk {
+      if position.callCount < calls {
         let starts: [ScheduleStep] = scheduler.starts(
-          of: plan(values: values, &random), at: position)
+          of: plan(of: random.pick(transactions), values: values, &random), at: position)
         if !starts.isEmpty { steps.append(random.pick(starts)) }
       }
       guard !steps.isEmpty else { return }
@@ -125,8 +131,9 @@ final class ScheduleSearch {
   }
 
   /// Draws a call whose keys have only their first values.
-  private func plan(values: Int, _ random: inout Random) -> CallPlan {
-    let transaction: SearchedTransaction = random.pick(scheduler.group)
+  private func plan(of transaction: SearchedTransaction, values: Int, _ random: inout Random)
+    -> CallPlan
+  {
     var plan: CallPlan = transaction.draw(&random)
     for place in transaction.choices where transaction.domains[place].use != .amount {
       plan.positions[place] = random.below(min(values, transaction.domains[place].count))

@@ -76,7 +76,8 @@ struct ScheduleTrial {
     switch step {
     case .failOver: return "if a failover loses a commit before \(name) has ended"
     case .start(let plan, _, _) where plan.wait > .zero:
-      return "if \(name) stalls for \(plan.wait), and \(plan.transaction.name) runs meanwhile"
+      let other: String = plan.transaction.name == name ? "another call" : plan.transaction.name
+      return "if \(name) stalls for \(plan.wait), and \(other) runs meanwhile"
     case .start, .advance, .deliver: return nil
     }
   }

@@ -98,7 +98,7 @@ final class Scheduler {
   /// Sends the statements again that have led to a position since its last point without open transactions.
   private func restoreSessions(of position: SchedulePosition) {
     guard present !== position else { return }
-    guard position.hasOpenTransactions, let (earlier, step) = position.origin else {
+    guard position.hasSessions, let (earlier, step) = position.origin else {
       return runner.region.closeSessions()
     }
     restoreSessions(of: earlier)
@@ -114,7 +114,7 @@ final class Scheduler {
       next.standby = position.state
       return next
     case .failOver:
-      guard let standby = position.standby else { return nil }
+      guard let standby = position.standby, !position.hasSessions else { return nil }
       next.state = SearchState(like: position.state, withRowsOf: standby)
       next.standby = nil
       return next
@@ -141,7 +141,7 @@ final class Scheduler {
       return true
     }
     let needsSession: Bool =
-      position.hasOpenTransactions || standbys == nil && runner.region.canSplit(call)
+      position.hasSessions || runner.region.takesLocks(call) || splits(call)
     if needsSession {
       guard sendToNextPoint(place, in: position), resumeWaiters(in: position) else { return false }
     } else {
@@ -150,6 +150,8 @@ final class Scheduler {
     position.removeEndedRequests(runner)
     return true
   }
+
+  private func splits(_ call: Call) -> Bool { standbys == nil && runner.region.canSplit(call) }
 
   private func runWhole(_ call: Call, of place: Int, in position: SchedulePosition) {
     var progress: CallProgress = position.requests[place].progress
@@ -169,7 +171,8 @@ final class Scheduler {
   private func sendToNextPoint(_ place: Int, in position: SchedulePosition) -> Bool {
     if position.requests[place].transaction == nil {
       let call: Call = runner.timedCall(of: position.requests[place].progress, on: position.state)
-      position.requests[place].transaction = runner.region.begin(call)
+      position.requests[place].transaction = runner.region.begin(
+        call, client: position.requests[place].number)
     }
     while true {
       switch send(place, in: position) {
@@ -178,7 +181,7 @@ final class Scheduler {
       case .open(_, let searchedTables, let hasHeldMore):
         guard let call = position.requests[place].transaction?.call else { return true }
         let hasUsedSharedData: Bool = hasHeldMore || searchedTables & writtenTables != 0
-        if hasUsedSharedData, runner.region.canSplit(call) { return true }
+        if hasUsedSharedData, splits(call) { return true }
       }
     }
   }
@@ -221,6 +224,8 @@ final class Scheduler {
       position.endTransaction(of: place, with: progress)
       runner.load(position.state)
       runner.region.release(transaction.call)
+      position.requests[place].holdsLocks = runner.region.holdsLocks(
+        client: position.requests[place].number)
     }
     return reply
   }

@@ -122,7 +122,7 @@ final class CallRunner {
       end.path = SearchState.Path(.call(call, trace, writes: progress.writes), after: state.path)
       (end.isSerial, end.passing) = (state.isSerial, passing)
       move = Move(call: call, trace: trace, writes: progress.writes, next: end)
-      if move?.changesRows == true { active.insert(call.transaction) }
+      noteWrites(of: progress)
     }
     let attempt = Attempt(
       call: call, state: state, trace: trace, ending: progress.ending, move: move)
@@ -252,6 +252,13 @@ final class CallRunner {
   private func answers(_ progress: CallProgress) -> Bool {
     progress.next == nil && progress.ending == .committed
       && answering.contains(progress.call.plan.transaction.name)
+  }
+
+  /// A transaction that changes rows only while another request is open is not idle.
+  func noteWrites(of progress: CallProgress) {
+    if progress.writes.contains(where: { $0.before.values != $0.after.image.values }) {
+      active.insert(progress.call.transaction)
+    }
   }
 
   /// Counts a call that has ended in a state, and adds its response.
