@@ -29,6 +29,13 @@ package struct NamedCall: Sendable, Hashable {
     /// The number of its transaction in the request, from 1. Nil if it applies to each.
     package let transaction: Int?
 
+    /// Whether a script states it with `pause-after`, and not in `pauses`.
+    package var isInEachTransaction: Bool { transaction == nil }
+
+    package func applies(afterTransactions count: Int) -> Bool {
+      isInEachTransaction || transaction == count + 1
+    }
+
     package init(after statements: Int, until: Duration, transaction: Int? = nil) {
       self.statements = statements
       self.until = until
@@ -130,11 +137,11 @@ package struct NamedCall: Sendable, Hashable {
     var entry: Setting = entry.with("transaction", .word(name))
     if skip > .zero { entry = entry.with("skip", .word("\(skip)")) }
     if let randomSeed { entry = entry.with("random-seed", .word("\(randomSeed)")) }
-    if let pause = pauses.first(where: { $0.transaction == nil }) {
+    if let pause = pauses.first(where: \.isInEachTransaction) {
       entry = entry.with("pause-after", .word("\(pause.statements)"))
         .with("resume-at", .word("\(pause.until)"))
     }
-    let numbered: [Setting] = pauses.filter { $0.transaction != nil }.map(\.entry)
+    let numbered: [Setting] = pauses.filter { !$0.isInEachTransaction }.map(\.entry)
     if !numbered.isEmpty { entry = entry.with("pauses", Setting(.list(numbered))) }
     if !transactionTimes.isEmpty {
       entry = entry.with("continue-at", Setting(.list(transactionTimes.map { .word("\($0)") })))

@@ -26,13 +26,14 @@ struct ClientScript: Sendable {
   /// Returns the earliest time of each round trip of a call, or an empty list if the script sets no times.
   func times(of transaction: SQLTransaction, for call: PendingCall) -> [Duration] {
     let pauses: [NamedCall.Pause] = (call.scripted?.pauses ?? []).filter {
-      $0.transaction == nil || $0.transaction == call.earlierTransactions + 1
+      $0.applies(afterTransactions: call.earlierTransactions)
     }
-    guard let most = pauses.map(\.statements).max() else {
+    guard let lastPause = pauses.map(\.statements).max() else {
       return stepTimes[call.transaction, default: []]
     }
+    let statementCount: Int = max(lastPause, transaction.splits)
     // BEGIN and COMMIT add two round trips to those of the statements.
-    let roundTrips: Range<Int> = 0..<max(most, transaction.splits) + 2
+    let roundTrips: Range<Int> = 0..<statementCount + 2
     // Only the round trips after a pause must wait.
     return roundTrips.map { index in
       pauses.filter { index > $0.statements }.map(\.until).max() ?? .zero

@@ -17,14 +17,15 @@ package enum DialectName: String, CaseIterable, Sendable {
   var errorAbortsTransaction: Bool { self == .postgresql }
 
   /// A message that says what the engine cannot observe if a query does not use a primary key.
-  package var observationLimit: String {
+  package var textOfUnobservedReads: String {
     switch self {
     case .sqlite: "such reads cannot be observed"
     case .postgresql: "the rows that it did not find cannot be observed"
     }
   }
 
-  /// Returns the grammar of a schema or of a data file. Both dialects accept the dumps of MySQL, and SQLite's those of PostgreSQL.
+  /// Returns the grammar of a schema or of a data file. Both dialects accept a dump of MySQL.
+  /// SQLite's dialect also accepts a dump of PostgreSQL.
   package func syntax(ofDump sql: String) -> SQLDialect {
     switch self {
     case .sqlite: .detect(sql)

@@ -109,16 +109,15 @@ extension SQLWorkload {
   ) {
     let canOverlap: Bool = isolation != nil
     if let pause = call.pauses.first, !canOverlap {
-      let key: String = pause.transaction == nil ? "pause-after" : "pauses"
+      let key: String = pause.isInEachTransaction ? "pause-after" : "pauses"
       problems.report(
         mark, "\(key): needs dialect: postgresql, and a design with transactions that overlap")
     }
     // The statements of a Swift function are not known before it runs.
     guard !transaction.isFunction else { return }
     let statementsBeforeCommit: Int = transaction.splits
-    if canOverlap, let pause = call.pauses.first(where: { $0.transaction == nil }),
-      pause.statements > statementsBeforeCommit
-    {
+    let pauseAfter: Int? = call.pauses.first(where: \.isInEachTransaction)?.statements
+    if canOverlap, let pauseAfter, pauseAfter > statementsBeforeCommit {
       problems.report(
         mark,
         "pause-after: \(call.name) sends \(statementsBeforeCommit) statements before its COMMIT")

@@ -26,7 +26,7 @@ extension SQLEvidence {
     let database = record.rows.database
     for transaction in transactions {
       guard let table = transaction.unobservedTables.first(where: matters) else { continue }
-      let limit = database.dialectName.observationLimit
+      let limit = database.dialectName.textOfUnobservedReads
       return
         "\(transaction.name) reads \(database.tables[table].name) other than by its primary key, and \(limit)"
     }

@@ -70,11 +70,10 @@ extension Requirement {
     return percentile
   }
 
+  /// Returns one group of samples for each state that needs enough requests. If no state does, all samples are one group.
   private func groupedByState(_ samples: [Sample]) -> [[Sample]] {
-    // Requests are counted in the runs without a failure, and in the load test of each failure.
-    // A failure from which some clients never recover has no load test, so it is left out.
-    let needingRequests: [Sample] = samples.filter { $0.failure == nil || $0.isLoadTest }
-    let states: [CellName.Faults] = needingRequests.map(state)
+    // Those states are normal operation, and each failure with a load test. A failure from which some clients never recover has none.
+    let states: [CellName.Faults] = samples.filter { $0.failure == nil || $0.isLoadTest }.map(state)
     guard !states.isEmpty else { return [samples] }
     return states.distinct.map { wanted in samples.filter { state(of: $0) == wanted } }
   }

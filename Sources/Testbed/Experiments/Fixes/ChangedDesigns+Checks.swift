@@ -69,6 +69,7 @@ extension ChangedDesigns {
   /// Returns the transactions that the search suspects of a conflict. If it suspects none, returns the
   /// transactions in the counterexamples of the run.
   func conflictingTransactions(with changes: [DesignChange]) -> [String] {
+    // All entries of a script with its own SQL count as one transaction.
     if ScriptTrials.canSearch(scenario), let workload = scenario.tableWorkload {
       return [type(of: workload).scriptName]
     }

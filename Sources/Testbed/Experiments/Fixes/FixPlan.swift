@@ -16,9 +16,9 @@ struct FixPlan {
   var counters: [String] = []
   /// The transactions that become coordinated, in addition to the strategy's own list.
   var coordinated: [String] = []
-  /// The transactions that run in a home region, each with the parameter that selects the region.
+  /// The transactions that run in a home region, each with its entry in `homes.by`. That is a parameter or a region.
   var homes: [(transaction: String, parameter: String)] = []
-  /// The single region that runs all writes. If it is set, `homes` names this region in place of parameters.
+  /// Set if every entry of `homes` names this one region.
   var writingRegion: String?
 
   /// The changes that apply the plan, in the order in which reports print them.

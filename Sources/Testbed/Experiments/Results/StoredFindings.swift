@@ -148,10 +148,12 @@ package struct StoredFindings {
   private func subject(of check: StoredCheck) -> Check.Subject {
     if let stored = check.subject { return Check.Subject(rawValue: stored) ?? .guarantee }
     if check.role != nil { return .guarantee }
-    let isLimit: Bool = metricNames.contains(check.name) || check.name == RunCheck.runbook.rawValue
-    if isLimit { return .figure }
-    let isAboutRun: Bool = RunCheck(rawValue: check.name) != nil
-    return isAboutRun ? .evidence : .guarantee
+    // The check of a runbook compares its times with limits, as the check of a metric does.
+    let checksFigure: Bool =
+      metricNames.contains(check.name) || check.name == RunCheck.runbook.rawValue
+    if checksFigure { return .figure }
+    let checksEvidence: Bool = RunCheck(rawValue: check.name) != nil
+    return checksEvidence ? .evidence : .guarantee
   }
 
   /// Returns the stored role, or else derives the role from the check's name and basis.

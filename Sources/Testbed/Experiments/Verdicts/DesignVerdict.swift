@@ -1,7 +1,7 @@
 // Derives the overall verdicts on a design from its `DesignScore`. Each verdict includes the previous one:
 //
 //   1. `checksVerdict` covers the promises and expectations.
-//   2. `overallVerdict` adds the requirements.
+//   2. `overallVerdict` adds the requirements, and the objection of `decide`.
 //   3. `severity` adds the harm that the scenario expects.
 
 import Checking
@@ -9,14 +9,14 @@ import Checking
 extension DesignScore {
   /// Whether all promises and expectations were met. It sets the exit status.
   package var checksVerdict: Validity {
-    let bestPossible: Validity = enforcedNothing ? .unknown : .holds
+    let bestPossible: Validity = isSwarmWithoutGuarantee ? .unknown : .holds
     let ofRuns: [Validity] = Array(outcomes.keys)
     // A worse verdict compares as greater.
     return (ofRuns + checks.map(\.outcome)).reduce(bestPossible, max)
   }
 
-  /// Whether the runs had random faults, and none of them enforced a guarantee.
-  package var enforcedNothing: Bool {
+  /// Whether this is a swarm in which no guarantee had to hold, so that it could not fail.
+  package var isSwarmWithoutGuarantee: Bool {
     let hasEnforcedGuarantee: Bool = checks.contains {
       $0.subject == .guarantee && $0.basis != .observed
     }

@@ -78,7 +78,9 @@ extension DesignScore {
           openLosses.seed
         ))
     }
-    if enforcedNothing { doubts.append(("nothing was promised or expected to hold", firstSeed)) }
+    if isSwarmWithoutGuarantee {
+      doubts.append(("nothing was promised or expected to hold", firstSeed))
+    }
     if doubts.isEmpty, checksVerdict == .unknown, checks.allSatisfy({ $0.outcome == .holds }) {
       doubts.append(("a run was inconclusive", firstSeed))
     }

@@ -94,7 +94,7 @@ extension SweepReport.Group {
         ? "\(row.name) was never enforced"
         : "\(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") in \(share(row.bad))"
     }
-    if failed.isEmpty, score.enforcedNothing {
+    if failed.isEmpty, score.isSwarmWithoutGuarantee {
       return
         "\(title): nothing was promised or expected to hold. Add a guarantee to expect:, such as {no-lost-writes: holds}."
     }

@@ -52,11 +52,13 @@ extension World {
       let random = Random(seed: seed, stream: "rule/\(tag)")
       let id = network.install(rule, on: links(of: wire), fault: fault, random: random)
       faults.rules[tag] = (id, fault)
+      // That rule selects messages by their labels, which are otherwise not computed.
       if rule is CutAfterMessage.Rule { readsLabels = true }
     case .remove(let tag):
       if let rule = faults.rules.removeValue(forKey: tag) { network.remove(rule.id) }
     case .crash(let target): beginCrash(of: resolve(target), by: fault)
     case .restart(let target): endCrash(of: resolve(target), by: fault)
+    // A spoiled disk misbehaves until it is mended. Damage changes its stored bytes once.
     case .spoilDisk(let target, let behavior):
       beginDiskFault(in: resolve(target), behavior, by: fault)
     case .mendDisk(let target, let behavior): endDiskFault(in: resolve(target), behavior, by: fault)
@@ -72,6 +74,7 @@ extension World {
       faults.paused[region, default: []].append(fault)
     case .resume(let target):
       let region = resolve(target)
+      // Another fault can still pause the region.
       if FaultState.release(&faults.paused[region], fault) { resume(region) }
     case .stepClock(let target, let offset):
       let region = resolve(target)

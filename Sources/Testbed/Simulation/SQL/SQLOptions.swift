@@ -26,14 +26,15 @@ package struct SQLOptions: Sendable {
   package var logical: LogicalReplicationOptions = LogicalReplicationOptions()
   /// The rules for transactions that overlap. Nil if the strategy runs all statements of a call in one step.
   package var transactions: TransactionRules?
-  /// Whether replicated changes lock only the keys of their rows.
+  /// Whether a replicated change finds its row by the key alone. It then locks only that key.
   package var mergesByKey: Bool = false
   /// The number of shards that hold locks.
   package var shards: Int = 1
   /// Whether a read lock on a shard covers only the columns that its transaction reads.
   package var locksColumns: Bool = false
   package var sequences: Sequences = .replicated
-  /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
+  /// Whether a replicated sequence skips values after a rollback, a crash or a promotion.
+  /// A strategy can set it only if it executes each call in one region, because replicas would skip different values.
   package var leavesSequenceGaps: Bool = false
   /// Whether every execution of a call gets the sequence values that its first execution drew.
   package var pinsSequenceValues: Bool = false

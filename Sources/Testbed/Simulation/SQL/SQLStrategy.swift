@@ -13,7 +13,7 @@ package protocol SQLStrategy: Strategy {
   var rowVisibility: RowVisibility { get }
   /// The way in which concurrent versions of a row are merged. The default is nil, for a strategy that orders all transactions.
   var rowMerging: RowMerging? { get }
-  /// Returns nil unless the strategy's option `lag` can hold back its standbys for any time. The default is nil.
+  /// Describes the standbys that can fall behind by any amount, which the option `lag` sets. The default is nil, for none.
   func laggingStandbys(in topology: Topology) -> LaggingStandbys?
   /// Returns the change of an option that implements a fix, or nil if the strategy has no such option.
   func option(for fix: StrategyFix) -> OptionChange?
