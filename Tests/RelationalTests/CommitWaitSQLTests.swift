@@ -47,7 +47,8 @@ import Testing
         "preset: \(preset)", dialect: dialect,
         schema: "\(Self.accounts) CREATE TABLE tickets (id integer PRIMARY KEY);",
         data: "INSERT INTO t VALUES (1, 5);",
-        load: "rate: 8/s" + (dialect == "sqlite" ? "" : ", isolation: serializable"),
+        load: "rate: 8/s"
+          + (dialect == "sqlite" ? ", isolation: serial" : ", isolation: serializable"),
         [
           "SELECT n FROM t WHERE id = 1; ABORT IF :n < 1; UPDATE t SET n = :n - 1 WHERE id = 1; "
             + "INSERT INTO tickets VALUES (:s)"

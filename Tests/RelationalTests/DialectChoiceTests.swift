@@ -75,7 +75,8 @@ import Testing
     #expect(longer.validity(of: "small") == "unknown")
     #expect(longer.validity(of: "no-lost-writes") == "holds")
     let ordered = text("cockroachdb-region-survival", "\(Self.add); \(sql)", more: rule)
-    #expect(try loadFirst(ordered, file: "test.yaml").gaps.isEmpty)
+    let scenario = try loadFirst(ordered, file: "test.yaml")
+    #expect(scenario.gaps.isEmpty && scenario.warnings.contains { $0.contains("SQLite's dialect") })
   }
 
   @Test func givenAndGeneratedKeysOfMySQLStayInSQLite() throws {
@@ -99,6 +100,25 @@ import Testing
     let sql = "SELECT n FROM t WHERE id = 1::int FOR UPDATE; UPDATE t SET m = 1"
     let error = #expect(throws: ScenarioError.self) { try dialect(text("postgres-streaming", sql)) }
     #expect(error?.lines.first?.contains("column") == true, "\(error?.lines ?? [])")
+  }
+
+  @Test(arguments: [
+    "INSERT IGNORE INTO t VALUES (1, 1, 'a')",
+    "INSERT INTO t VALUES (1, 1, 'a') ON DUPLICATE KEY UPDATE n = 2",
+  ])
+  func anUpsertOfMySQLGetsItsReplacement(sql: String) throws {
+    let error = #expect(throws: ScenarioError.self) { try dialect(text("galera", sql)) }
+    #expect(error?.lines.first?.contains("ON CONFLICT") == true, "\(error?.lines ?? [])")
+  }
+
+  @Test func aColumnFamilyOfCockroachDBIsNoColumn() throws {
+    let schema =
+      "CREATE TABLE t (id int PRIMARY KEY, n int, family varchar(9), FAMILY f (id, n), FAMILY (family))"
+    let scenario = try loadFirst(
+      text("cockroachdb-region-survival", schema: schema), file: "test.yaml")
+    let database = try #require(scenario.sql?.database)
+    #expect(
+      database.runsPostgreSQL && database.tables[0].columns.map(\.name) == ["id", "n", "family"])
   }
 
   @Test func aSchemaOfMySQLKeepsItsMeaning() throws {

@@ -14,6 +14,7 @@ network: {preset: aws}
 strategy: {preset: pglogical}
 workload:
   kind: sql
+  isolation: serial
   clients-per-region: 1
   schema: |
     CREATE TABLE orders (id INTEGER PRIMARY KEY, customer TEXT);

@@ -8,6 +8,7 @@ regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}
 workload:
   kind: sql
+  isolation: serial   # The schema has triggers for SQLite, which runs each transaction whole.
   schema: ledger.sql
   data: ledger-data.sql
   clients-per-region: 2

@@ -309,7 +309,7 @@ package enum SQLFile {
 
   private static func isSQL(_ text: String) -> Bool {
     text.isEmpty || text.utf8.contains(UInt8(ascii: "\n"))
-      || ["create ", "insert ", "with ", "copy ", "\\copy "].contains(
+      || ["create ", "insert ", "update ", "delete from ", "with ", "copy ", "\\copy "].contains(
         where: text.lowercased().hasPrefix)
       // The name of a file can begin with these words too.
       || ["select ", "call ", "do "].contains(where: text.lowercased().hasPrefix)

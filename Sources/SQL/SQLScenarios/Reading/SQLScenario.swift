@@ -61,8 +61,18 @@ extension SQLWorkload: TableWorkload {
   package func advice(under capabilities: StrategyCapabilities, preset: String?) -> [String] {
     let tables: [SQLTable] = database?.tables.filter { !$0.isUnlogged } ?? []
     guard let strategy = capabilities.sql else { return advice }
-    return advice + strategy.warnings(for: tables)
+    return advice + adviceOnDialect(under: preset) + strategy.warnings(for: tables)
       + tables.flatMap { $0.inexpressibleConstraints(under: strategy, preset: preset) }
+  }
+
+  /// Says so if a preset's product overlaps transactions, and SQLite's dialect runs them whole.
+  private func adviceOnDialect(under name: String?) -> [String] {
+    guard let preset = name.flatMap(EmbeddedPreset.named)?.preset, preset.isolation != .serial,
+      database?.runsPostgreSQL == false, isolationChoice != .serial
+    else { return [] }
+    return [
+      "The SQL runs in SQLite's dialect, so each call is one step. Set dialect: postgresql to run it statement by statement, or isolation: serial to accept that"
+    ]
   }
 
   package func following(_ turns: [ClientTurn]) -> SQLWorkload {

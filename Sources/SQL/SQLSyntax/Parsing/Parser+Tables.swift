@@ -65,9 +65,21 @@ extension SQLParser {
   private mutating func element() throws -> [TableAction] {
     if isAtConstraint { return try tableConstraint() }
     if dialect != .sqlite, accept("like") { return [try likeness()] }
+    if dialect == .postgres, isAtColumnFamily {
+      defer { skip() }
+      return [.caveat(ignored("option", "family", "column families"))]
+    }
     let ifNotExists = accept("if", "not", "exists")
     let (column, constraints) = try column()
     return [.addColumn(column, constraints, ifNotExists: ifNotExists)]
+  }
+
+  /// Whether CockroachDB's `FAMILY name (columns)` comes next, and not a column such as `family varchar(20)`.
+  private var isAtColumnFamily: Bool {
+    guard keyword == "family", let open = [1, 2].first(where: { keyword($0) == "(" }) else {
+      return false
+    }
+    return peek(open + 1).isName
   }
 
   private mutating func likeness() throws -> TableAction {

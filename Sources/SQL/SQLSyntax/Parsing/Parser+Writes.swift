@@ -9,6 +9,10 @@ extension SQLParser {
     var resolution: String? = isReplace ? "replace" : nil
     if dialect == .sqlite, accept("or") { resolution = advance().text }
     if dialect == .mysql, accept("ignore") { resolution = "ignore" }
+    if kind == .insert, keyword == "ignore" {
+      throw SQLFailure(
+        "INSERT IGNORE is MySQL's; end the statement with ON CONFLICT DO NOTHING", at: offset)
+    }
     if kind == .delete { try expect("from") }
     if kind == .insert, dialect != .mysql || keyword == "into" { try expect("into") }
     if dialect == .postgres { accept("only") }
@@ -54,6 +58,10 @@ extension SQLParser {
     if dialect == .mysql, accept("on", "duplicate", "key", "update") {
       (write.conflict, write.assignments) = (conflict, try assignments(of: write))
       return
+    }
+    if keyword == "on", keyword(1) == "duplicate" {
+      throw SQLFailure(
+        "ON DUPLICATE KEY is MySQL's; write ON CONFLICT (columns) DO UPDATE SET", at: offset)
     }
     guard accept("on", "conflict") else { return }
     if accept("on", "constraint") {

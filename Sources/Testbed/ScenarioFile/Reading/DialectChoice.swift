@@ -55,11 +55,12 @@ enum DialectChoice {
   }
 
   /// If both dialects have errors, the author has probably meant the one with fewer, or with a later first one.
+  /// If they are even, the preset's dialect counts.
   private static func getsFurther(_ own: Problems, than other: Problems) -> Bool {
     guard let first = own.all.first?.mark, let othersFirst = other.all.first?.mark else {
       return false
     }
     guard own.all.count == other.all.count else { return own.all.count < other.all.count }
-    return (first.line, first.column) > (othersFirst.line, othersFirst.column)
+    return (first.line, first.column) >= (othersFirst.line, othersFirst.column)
   }
 }
