@@ -9,6 +9,7 @@
 //   4. `RaceSearch` runs two or three sides from each state, and `Concurrency` merges their rows.
 //      It also runs the pairs of calls that `SharedRows` finds among many more values.
 //   5. `RuleChecker` queries the rules, and `Findings` has the simulator replay each suspect.
+//   6. For the invariants that still hold, `ScheduleSearch` chooses the order of single statements on one server.
 
 import Histories
 import Relational
