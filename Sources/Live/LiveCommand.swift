@@ -99,7 +99,8 @@ struct LiveRunCommand: ParsableCommand {
 
   private func compareAll() throws {
     let scenarios = try CommandSupport.load(
-      scenario, settings: overrides.settings, variant: variant)
+      scenario, settings: overrides.settings, variant: variant,
+      edit: { Scenario.keepingDialect(of: $1) })
     let inputs = [scenario] + scenarios.flatMap(\.sqlFiles).map(\.file)
     try CommandSupport.checkOutputs(out: out, html: html, inputs: inputs)
     if let out { try CommandSupport.requireFreeNames(for: scenarios, seed: seed, in: out) }
@@ -178,5 +179,15 @@ extension LiveCommand {
     default: CommandSupport.error("splitbrain-live: \(error)")
     }
     return CommandSupport.internalError
+  }
+}
+
+extension Scenario {
+  /// Keeps a preset from selecting PostgreSQL's dialect. In that dialect the servers get the schema's own text, which can be MySQL's.
+  fileprivate static func keepingDialect(of tree: Setting) -> Setting {
+    guard let workload = tree["workload"], workload["kind"]?.scalarText == "sql",
+      workload["dialect"] == nil, workload["isolation"] == nil
+    else { return tree }
+    return tree.with("workload", workload.with("isolation", .word("serial")))
   }
 }

@@ -5,7 +5,6 @@ network: {latency: 40ms}
 strategy: {preset: pglogical}
 workload:
   kind: sql
-  isolation: serial
   clients-per-region: 1
   schema: |
     CREATE TYPE plan AS ENUM ('free', 'paid');

@@ -5,7 +5,6 @@ network: {latency: 10ms}
 strategy: {preset: postgres-streaming}
 workload:
   kind: sql
-  isolation: serial
   clients-per-region: 1
   timeout: 10s
   schema: |
