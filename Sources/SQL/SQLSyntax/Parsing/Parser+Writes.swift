@@ -61,7 +61,8 @@ extension SQLParser {
     }
     if keyword == "on", keyword(1) == "duplicate" {
       throw SQLFailure(
-        "ON DUPLICATE KEY is MySQL's; write ON CONFLICT (columns) DO UPDATE SET", at: offset)
+        "ON DUPLICATE KEY is MySQL's; write ON CONFLICT (columns) DO UPDATE SET", at: peek(1).offset
+      )
     }
     guard accept("on", "conflict") else { return }
     if accept("on", "constraint") {
