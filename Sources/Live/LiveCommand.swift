@@ -184,9 +184,10 @@ extension LiveCommand {
 
 extension Scenario {
   /// Keeps a preset from selecting PostgreSQL's dialect. In that dialect the servers get the schema's own text, which can be MySQL's.
+  /// SQLite's dialect needs no gap here, because the real servers show the races that it lacks.
   fileprivate static func keepingDialect(of tree: Setting) -> Setting {
     guard let workload = tree["workload"], workload["kind"]?.scalarText == "sql",
-      workload["dialect"] == nil, workload["isolation"] == nil
+      workload["dialect"]?.scalarText != "postgresql", workload["isolation"] == nil
     else { return tree }
     return tree.with("workload", workload.with("isolation", .word("serial")))
   }
