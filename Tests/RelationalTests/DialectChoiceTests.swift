@@ -79,6 +79,19 @@ import Testing
     #expect(scenario.gaps.isEmpty && scenario.warnings.contains { $0.contains("SQLite's dialect") })
   }
 
+  @Test func aFixThatReplacesThePresetKeepsTheDialect() throws {
+    let fixed = try Scenario.decode(
+      Array(text().utf8), file: "test.yaml", catalog: loadFirst(text(), file: "test.yaml").catalog,
+      overrides: ["strategy={kind: raft}"], to: [], strategies: [])
+    #expect(fixed[0].sql?.database?.dialectName == .postgresql)
+  }
+
+  @Test func sqlThatSQLiteRefusesLoadsAlthoughItsTrialFails() throws {
+    #expect(
+      try dialect(text("postgres-streaming", "UPDATE t SET n = 1 / n::int WHERE id = 1"))
+        == .postgresql)
+  }
+
   @Test func givenAndGeneratedKeysOfMySQLStayInSQLite() throws {
     let schema = "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY, n int)"
     let generated = "INSERT INTO t (n) VALUES (0)"

@@ -222,7 +222,9 @@ public struct Scenario: Sendable {
         variant.name, isMeant ? changes.reduce(tree) { $1.apply(to: $0, problems) } : tree)
     }
     let all: [Variant] = parsed.map { Variant.expand($0, problems) } ?? []
-    let trees: [Setting] = all.map { overridden($0.settings, of: $0, Problems()) }
+    let trees: [DialectChoice.Settings] = all.map {
+      ($0.settings, overridden($0.settings, of: $0, Problems()))
+    }
     let texts: Memo<String> = Memo()
     let scenarios: [Scenario] = DialectChoice.read(trees, problems) { prepare, problems in
       all.compactMap { variant in

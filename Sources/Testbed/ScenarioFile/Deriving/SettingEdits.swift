@@ -22,7 +22,8 @@ extension Scenario {
     var catalog: Catalog = catalog
     catalog.code.collect(from: settings)
     let trees: [Setting] = SettingParser.parse(text, problems).map { [$0] } ?? []
-    let scenario: Scenario? = DialectChoice.read(trees, problems) { prepare, problems in
+    let scenario: Scenario? = DialectChoice.read(trees.map { ($0, $0) }, problems) {
+      prepare, problems in
       let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
       // The paths of SQL files are relative to the working directory.
       return trees.compactMap {

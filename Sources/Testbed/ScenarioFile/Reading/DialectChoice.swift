@@ -9,10 +9,16 @@ enum DialectChoice {
   /// Reads the variants of a file. It passes the settings of each through `prepare` first.
   typealias Reader = (_ prepare: (Setting) -> Setting, Problems) -> [Scenario]
 
-  /// - Parameter variants: The settings of each variant.
-  static func read(_ variants: [Setting], _ problems: Problems, with reader: Reader) -> [Scenario] {
-    guard problems.all.isEmpty, variants.contains(where: { isOpen($0) && hasServerPreset($0) })
-    else { return reader({ $0 }, problems) }
+  /// The settings of one variant, as the file has them and after `--set`.
+  typealias Settings = (written: Setting, overridden: Setting)
+
+  static func read(_ variants: [Settings], _ problems: Problems, with reader: Reader) -> [Scenario]
+  {
+    // A printed fix can replace the preset, and must still run in the dialect in which it was tested.
+    let selects: Bool = variants.contains { written, overridden in
+      isOpen(overridden) && (hasServerPreset(written) || hasServerPreset(overridden))
+    }
+    guard problems.all.isEmpty, selects else { return reader({ $0 }, problems) }
     let ofPostgreSQL: Problems = Problems(source: problems.source)
     let chosen: [Scenario] = reader(withPostgreSQL, ofPostgreSQL)
     if ofPostgreSQL.all.isEmpty,
@@ -22,6 +28,8 @@ enum DialectChoice {
     }
     let ofSQLite: Problems = Problems(source: problems.source)
     let asWritten: [Scenario] = reader({ $0 }, ofSQLite)
+    // SQL that only PostgreSQL's dialect can read does not rely on SQLite.
+    if ofPostgreSQL.all.isEmpty, !ofSQLite.all.isEmpty { return chosen }
     let reported: Problems = getsFurther(ofPostgreSQL, than: ofSQLite) ? ofPostgreSQL : ofSQLite
     for problem in reported.all {
       problems.report(problem.mark, problem.message, origin: problem.origin)
@@ -54,8 +62,8 @@ enum DialectChoice {
     return tree.with("workload", workload.with("dialect", .word("postgresql")))
   }
 
-  /// If both dialects have errors, the author has probably meant the one with fewer, or with a later first one.
-  /// If they are even, the preset's dialect counts.
+  /// Whether `own` has fewer errors than `other`, or as many and a first error that is no earlier.
+  /// The author has probably meant that dialect.
   private static func getsFurther(_ own: Problems, than other: Problems) -> Bool {
     guard let first = own.all.first?.mark, let othersFirst = other.all.first?.mark else {
       return false
