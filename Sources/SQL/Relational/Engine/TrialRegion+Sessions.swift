@@ -88,11 +88,13 @@ extension TrialRegion {
     case .ended: return (.ended(outcome), outcome.draws)
     case .conflict, .lost, .duplicate: return (.aborted, outcome.draws)
     case .open:
+      guard let own = open(call) else { preconditionFailure("an open transaction has a session") }
+      // Only a request has an outlook, and only a request can pause.
       let outlook: StatementOutlook? = outcome.execution.outlook
       let count: Int? = engine.run.transactions[call.transaction].roundTrips
       transaction.isAtLast = outlook?.isLast == true || count == transaction.sentCount + 1
       let reply: Reply = .open(
-        pause: outlook?.pause ?? .zero, searchedTables: open(call)?.searchedTables ?? 0,
+        pause: outlook?.pause ?? .zero, searchedTables: own.searchedTables,
         hasHeldMore: holdings(of: call) != earlier)
       return (reply, outcome.draws)
     }
@@ -104,9 +106,10 @@ extension TrialRegion {
 
   /// The numbers of an open transaction's changes, locks and snapshots.
   package func holdings(of call: Call) -> [Int] {
-    guard let own = open(call) else { return [0, 0, 0] }
+    // A transaction gets its session with its first round trip.
+    guard let own = open(call), let session = own.session else { return [0, 0, 0] }
     return [
-      own.session?.changes.count ?? 0, own.backend.locks.count, own.pinnedVersion == nil ? 0 : 1,
+      session.changes.count, own.backend.locks.count, own.pinnedVersion == nil ? 0 : 1,
     ]
   }
 

@@ -77,8 +77,11 @@ final class NextKeyLocks: EntryLocking {
     rowsToChange = 0
   }
 
-  /// - Precondition: It has no writes, and the caller releases its locks on entries.
-  func reset() { (gaps, records) = ([:], LockRecords()) }
+  /// Releases the gaps. The caller releases the locks on entries.
+  func reset() {
+    assert(writes.isEmpty, "the writes must be undone first")
+    (gaps, records) = ([:], LockRecords())
+  }
 
   func indexes(of table: Int) -> [TableIndex] { region.storage.indexes[table] }
 
@@ -249,10 +252,14 @@ final class NextKeyLocks: EntryLocking {
       if let place = backend.locks.lastIndex(of: lock(on: entry, in: index, true)) {
         region.locks.withdraw(place..<place + 1, of: backend)
       }
-      guard locksGaps, let start = try? neighbor(of: entry, .before, in: index),
-        let end = try? neighbor(of: entry, .after, in: index)
-      else { continue }
-      add(Gap(start: start, end: end, isExclusive: true), in: index)
+      guard locksGaps else { continue }
+      do {
+        let start: IndexPlace = try neighbor(of: entry, .before, in: index)
+        let end: IndexPlace = try neighbor(of: entry, .after, in: index)
+        add(Gap(start: start, end: end, isExclusive: true), in: index)
+      } catch {
+        region.run.exceededLimit = "the gap of an undone insert cannot be locked: \(error)"
+      }
     }
   }
 

@@ -80,7 +80,11 @@ extension RegionSessions {
     switch isolation.control {
     // InnoDB rolls back the lightest transaction.
     case .innodb:
-      return transactions.map { ($0.backend, $0.nextKeyLocks?.weight ?? 0) }.min { $0.1 < $1.1 }?.0
+      let weighed: [(backend: Backend, weight: Int)] = transactions.map {
+        guard let locks = $0.nextKeyLocks else { preconditionFailure("InnoDB has next-key locks") }
+        return ($0.backend, locks.weight)
+      }
+      return weighed.min { $0.weight < $1.weight }?.backend
     // A call retains its number when it is retried, so the oldest call always gets through.
     case .locking: return transactions.max { $0.call.number < $1.call.number }?.backend
     case .postgresql, .shardLocks, .optimistic, .autocommit: return cycle.first
@@ -95,7 +99,7 @@ extension RegionSessions {
     for (key, value) in registers where run.rows.isRow(Int64(key)) {
       guard let after = RowImage(packed: value) else { continue }
       let before: RowImage = engine.cache.row(key)
-      // An index on an expression that fails for the row would stop a real applier too.
+      // If an index on an expression fails for the row, the holder counts as in the way. A real applier would stop too.
       for holder in open
       where !holder.isCommitted && (try? holder.isInTheWay(from: before, to: after)) != false {
         abortForConflict(holder)

@@ -23,7 +23,10 @@ extension SQLSession {
 
   private struct Enough: Error {}
 
-  private var newestRows: Snapshot { Snapshot(version: concurrency?.latestVersion() ?? 0) }
+  var newestRows: Snapshot {
+    guard let concurrency else { preconditionFailure("only a concurrency control locks entries") }
+    return Snapshot(version: concurrency.latestVersion())
+  }
 
   /// Returns the rows that a foreign key changes, or the first row that it only looks for.
   func rowsLockedBySearch(

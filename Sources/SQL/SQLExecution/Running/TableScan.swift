@@ -36,7 +36,7 @@ final class TableScan: Sendable {
     var snapshot: Snapshot = frame.snapshot
     let (column, slice): (Int, RangeSearch.Slice?) = (range?.column ?? 0, range?.slice)
     let lock: SearchLock? = frame.searchLock(of: slot, among: lockedSlots)
-    if lock != nil { snapshot.version = session.concurrency?.latestVersion() ?? 0 }
+    if lock != nil { snapshot.version = session.newestRows.version }
     func visit(_ row: TableRow) throws {
       if slice?.contains(row.values[column]) == false { return }
       try session.countStep()

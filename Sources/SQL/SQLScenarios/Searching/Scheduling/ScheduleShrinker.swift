@@ -14,8 +14,8 @@ struct ScheduleShrinker {
     self.isViolation = isViolation
   }
 
-  /// - Precondition: The position is a violation.
   func shrink(_ position: SchedulePosition) -> SchedulePosition {
+    precondition(isViolation(position), "only a violation can be shrunk")
     let limit: Int = scheduler.runner.work + Self.mostWork
     var best: SchedulePosition = position
     var hasShrunk: Bool = true
