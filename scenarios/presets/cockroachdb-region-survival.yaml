@@ -13,7 +13,7 @@ preset:
     lease expiry beyond the Raft election, global tables, rebalancing, and the search of all regions for a row
     whose region a query does not name. Conflicts
     are resolved with locks, not by pushing timestamps. In a scenario with other regions, a range votes in
-    its leader's region and the two nearest, so that a write waits for one other region.
+    its leader's region and the two nearest, so that a write waits for one other region
   with-homes: {leaders: homes}
   placement: {leaders: first, voters: 3}
   min-regions: 3

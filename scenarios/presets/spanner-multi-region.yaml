@@ -21,7 +21,7 @@ preset:
   limits: >-
     splits, stale reads and planned leader changes. Each voting region has one replica with data, so
     the witness also serves clients and can lead after a failure. Regions outside strategy.members
-    are read-only. The election timeout stands for the leader lease.
+    are read-only. The election timeout stands for the leader lease
   with-homes: {leaders: homes}
   placement: {leaders: first}
   min-regions: 3

@@ -46,7 +46,7 @@ package struct ConflictTrial: Sendable, Hashable {
     case send(Sending)
     /// The standbys get all commits so far.
     case deliver
-    /// The primary is lost, and a standby takes over.
+    /// The primary is lost, and a standby is promoted.
     case lose(Region.ID)
   }
 

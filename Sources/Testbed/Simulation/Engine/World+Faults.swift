@@ -58,7 +58,7 @@ extension World {
       if let rule = faults.rules.removeValue(forKey: tag) { network.remove(rule.id) }
     case .crash(let target): beginCrash(of: resolve(target), by: fault)
     case .restart(let target): endCrash(of: resolve(target), by: fault)
-    // A spoiled disk misbehaves until it is mended. Damage changes its stored bytes once.
+    // These two actions begin and end a disk fault. `damage` changes the stored bytes once.
     case .spoilDisk(let target, let behavior):
       beginDiskFault(in: resolve(target), behavior, by: fault)
     case .mendDisk(let target, let behavior): endDiskFault(in: resolve(target), behavior, by: fault)

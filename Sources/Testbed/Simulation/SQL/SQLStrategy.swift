@@ -29,7 +29,7 @@ package struct LaggingStandbys: Sendable {
   package let primary: Region.ID
   /// Whether a standby answers reads at once, unless a transaction names another server.
   package let servesReads: Bool
-  /// Whether a standby takes over by itself once the primary is lost.
+  /// Whether a standby is promoted automatically once the primary is lost.
   package var failsOver: Bool
 
   package init(primary: Region.ID, servesReads: Bool, failsOver: Bool) {

@@ -24,11 +24,11 @@ final class ScheduleSearch {
   ]
   private static let mostCallsOfWalk: Int = 20
   private static let mostValuesOfWalk: Int = 5
-  /// The chance that a walk stays with the request that it has just advanced, so that the others stall.
+  /// The probability, in percent, that a walk stays with the request that it has just advanced, so that the others stall.
   private static let stickiness: Int = 60
-  /// The walks end after so many in a row that have reached no new rows.
+  /// The number of consecutive walks without a new state at which the search ends.
   private static let mostIdleWalks: Int = 50
-  /// A rule is given up after so many schedules that the simulator could not replay.
+  /// The number of failed replays at which the search of a rule ends. The rule is then unknown.
   private static let mostFailedReplays: Int = 3
 
   private let scheduler: Scheduler
