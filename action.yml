@@ -1,4 +1,4 @@
-# Runs a scenario or an audit as a step of GitHub Actions. Without `package`, the job needs Swift. See docs/ci.md.
+# Runs a scenario or an audit as a step of GitHub Actions. Without `package`, the job needs Swift. See docs/reports.md.
 #   - uses: OWNER/splitbrain@REF
 #     with: {scenario: my.yaml, seeds: 200}
 name: splitbrain

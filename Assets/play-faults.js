@@ -1,4 +1,4 @@
-// The playground's controls for faults: the targets on the map, and a lane for each fault on the
+// The playground's controls for faults: the targets on the map, and the handles of each fault on the
 // timeline. `edit` takes a list of changes of the text. A change has a path, and a YAML value
 // unless it removes something.
 "use strict";
@@ -133,22 +133,12 @@ function addFaultControls(root, view, currentTime, edit) {
     draw();
   }
 
-  const lanes = view.faults.map(fault => {
-    const lane = element("div", { class: "lane cause" }), strip = element("div", { class: "strip" });
-    const label = element("span", { title: fault.label }, fault.label);
-    for (const [from, until] of fault.windows) {
-      const bar = element("i", { class: "injected" });
-      Object.assign(bar.style, { left: percent(from), width: percent(Math.min(until, view.seconds) - from) });
-      strip.append(bar);
-    }
+  root.querySelectorAll(".lane.fault").forEach((lane, index) => {
+    const fault = view.faults[index], [label, strip] = lane.children;
     if (fault.isMovable && fault.windows.length === 1) makeMovable(fault, strip, strip.firstChild);
-    if (fault.index !== null) {
-      const remove = element("button", { class: "remove", "aria-label": `Remove ${fault.label}`, title: "Remove this fault" }, "×");
-      remove.onclick = () => edit([{ path: path(fault.index) }]);
-      label.prepend(remove);
-    }
-    lane.append(label, strip);
-    return lane;
+    if (fault.index === null) return;
+    const remove = element("button", { class: "remove", "aria-label": `Remove ${fault.label}`, title: "Remove this fault" }, "×");
+    remove.onclick = () => edit([{ path: path(fault.index) }]);
+    label.prepend(remove);
   });
-  root.querySelector(".timeline .lane").before(...lanes);
 }

@@ -1,5 +1,5 @@
-// The playground's view of one design: the broken rule, the map, the timeline and the rows, all at
-// one time.
+// The view of one design in the playground and on a run's page: the broken rule, the map, the
+// timeline and the rows, all at one time.
 "use strict";
 const designView = (() => {
   const root = byId("view"), stillness = matchMedia("(prefers-reduced-motion: reduce)");
@@ -33,6 +33,15 @@ const designView = (() => {
     }
   }
 
+  function faultLanes(view) {
+    const percent = seconds => `${100 * Math.min(1, seconds / view.seconds)}%`;
+    return view.faults.map(fault => element("div", { class: "lane cause fault" },
+      element("span", { title: fault.label }, fault.label),
+      element("div", { class: "strip" }, fault.windows.map(([from, until]) =>
+        element("i", { class: "injected", style: `left:${percent(from)};width:${percent(Math.min(until, view.seconds) - from)}` })))));
+  }
+
+  // `edit` changes the scenario's text. A page without an editor has none.
   function show(view, edit) {
     const focused = root.contains(document.activeElement) && document.activeElement.id;
     shown?.slider.pause();
@@ -45,9 +54,10 @@ const designView = (() => {
     find(".timeline").after(rows);
     find("[data-play]").after(speedMenu(view.seconds));
     find(".slider input").id = "time";
-    find(".maps > .note").append(" A blue dot is a message between regions, and a green dot a request or a response.",
+    find(".maps > .note").append(edit ? " A blue dot is a message between regions, and a green dot a request or a response." : "",
       " \"3 behind\" counts the row changes that have not reached a region yet.");
-    addFaultControls(root, view, () => now, changes => { if (shown.view === view && !root.classList.contains("stale")) edit(changes); });
+    find(".timeline .lane").before(...faultLanes(view));
+    if (edit) addFaultControls(root, view, () => now, changes => { if (shown.view === view && !root.classList.contains("stale")) edit(changes); });
     find(".timeline .design").before(...ruleLanes(view, rule => {
       choose(rule, true);
       rows.querySelector(".breaking")?.scrollIntoView({ block: "nearest" });
@@ -81,7 +91,7 @@ const designView = (() => {
           element("p", { class: "good" }, `✓ "${name}" held in this run.`)));
       }
       view.rules.forEach((each, index) => byId(`rule-${index}`)?.setAttribute("aria-pressed", each === rule));
-      editor.mark(rule ? writingLines(rule, editor.box.value) : [], jumps && document.activeElement !== editor.box);
+      if (edit) editor.mark(rule ? writingLines(rule, editor.box.value) : [], jumps && document.activeElement !== editor.box);
       slider.pause();
       slider.show(jumps && rule ? rule.at : now);
     }

@@ -8,7 +8,7 @@ function startMaps(maps, { onTime = () => {}, speed, isStepped = () => false } =
   const numbers = text => text.split(" ").filter(Boolean).map(Number);
   const slider = maps.querySelector("input"), output = maps.querySelector("output");
   const play = maps.querySelector("[data-play]");
-  const end = Number(slider.max), changes = [0, ...numbers(maps.dataset.changes), end];
+  const end = Number(slider.max);
   const timed = [...maps.querySelectorAll("[data-during]")].map(element => [element, numbers(element.dataset.during)]);
   const playSeconds = 12;
   let frame = null;
@@ -31,13 +31,6 @@ function startMaps(maps, { onTime = () => {}, speed, isStepped = () => false } =
   }
 
   slider.oninput = () => { pause(); show(slider.valueAsNumber); };
-  for (const button of maps.querySelectorAll("[data-step]")) {
-    button.onclick = () => {
-      const now = slider.valueAsNumber;
-      pause();
-      show(button.dataset.step > 0 ? changes.find(time => time > now) ?? end : changes.findLast(time => time < now) ?? 0);
-    };
-  }
   play.onclick = () => {
     if (frame !== null) return pause();
     let now = slider.valueAsNumber < end ? slider.valueAsNumber : 0, last = performance.now();
@@ -57,4 +50,3 @@ function startMaps(maps, { onTime = () => {}, speed, isStepped = () => false } =
   show(slider.valueAsNumber);
   return { pause, show };
 }
-for (const maps of document.querySelectorAll(".maps")) startMaps(maps);

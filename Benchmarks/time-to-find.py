@@ -3,7 +3,7 @@
     swift build -c release --package-path Examples --product viewstamped
     python3 Benchmarks/time-to-find.py Examples/.build/release/viewstamped [BUG...]
 
-Prints a table in Markdown; docs/benchmarks.md has one, and says what its figures mean. Linux only.
+Prints a table in Markdown. Benchmarks/README.md says what its figures mean. Linux only.
 """
 import argparse
 import concurrent.futures

@@ -289,7 +289,7 @@ class ActionTests(unittest.TestCase):
             process = subprocess.run(["actionlint"], cwd=workspace, capture_output=True, text=True)
             return process.stdout + process.stderr if process.returncode else ""
 
-        blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/ci.md").read_text(), re.DOTALL)
+        blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/reports.md").read_text(), re.DOTALL)
         [documented] = [block for block in blocks if "runs-on:" in block]
         self.assertEqual(lint(documented), "")
         self.assertEqual(lint((ROOT / "deploy/sweep-matrix.yml").read_text()), "")

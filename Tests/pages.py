@@ -52,6 +52,10 @@ PAGES = {
                   "--html", "FILE"],
     "check": ["check", "HISTORY", "--html", "FILE"],
 }
+# What the first screen of a page must show besides its verdict and its table.
+VIEW = ["#headline", "#story", ".timeline"]
+FIRST_SCREEN = {"run": VIEW, "rules": VIEW, "missed": VIEW, "seeds": [".seeds"], "results": [".seeds"],
+                "compare": ["svg.plot"], "curve": ["svg.plot"], "max-rate": ["svg.plot"], "decide": ["svg.plot"]}
 SLIDER = """
 name: slider
 regions: [a, b, c]
@@ -134,6 +138,36 @@ def look(driver, name, address, folder, load=None):
     (folder / f"{name}.pdf").write_bytes(base64.b64decode(paper["data"]))
 
 
+def first_screen(driver, name, folder):
+    """At 1,366 by 768 pixels, the verdict, the table and the first figure are whole, and nothing in the table is cut."""
+    driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
+                           {"width": 1366, "height": 768, "deviceScaleFactor": 1, "mobile": False})
+    driver.refresh()
+    for selector in ["header .lead", "table", *FIRST_SCREEN[name]]:
+        bottom = driver.execute_script(
+            "return document.querySelector(arguments[0]).getBoundingClientRect().bottom + scrollY", selector)
+        expect(0 < bottom <= 768, f"{name}: {selector} ends on the first screen, at {bottom:.0f} px")
+    banners, hidden, broken = driver.execute_script("""
+        const table = document.querySelector('table');
+        const numbers = [...table.querySelectorAll('td > .badge, td > .unbroken')];
+        return [document.querySelectorAll('header .lead').length,
+                table.parentNode.scrollWidth - table.parentNode.clientWidth,
+                numbers.filter(number => number.getClientRects().length > 1).map(number => number.textContent)]""")
+    expect((banners, hidden, broken) == (1, 0, []), f"{name}: banners, hidden pixels, broken numbers {banners, hidden, broken}")
+    driver.execute_script("scrollTo(0, 0)")
+    driver.save_screenshot(str(folder / f"{name}-first.png"))
+    driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
+
+
+def choose_design(driver, page):
+    """A row of the scorecard shows its design's counterexample."""
+    driver.get(page.as_uri())
+    driver.find_element(By.CSS_SELECTOR, ".scorecard button[title='Show quorum']").click()
+    headline = driver.find_element(By.ID, "headline").text
+    expect(headline.startswith("✗ quorum broke"), f"run: a row chooses the design ({headline})")
+    expect(driver.find_elements(By.CSS_SELECTOR, ".map .pill") != [], "run: the map marks the calls")
+
+
 def reach(driver, name):
     """Every button, link and chart comes up as one tabs through the page."""
     wanted = driver.execute_script("""
@@ -212,18 +246,15 @@ def slide(driver, tool, folder):
         expected = [2 if 5 <= seconds < 15 else 0, primaries, 1 if 18 <= seconds < 20 else 0]
         found = [shown(".map .partitioned"), shown(".map rect.primary"), shown(".map rect.down")]
         expect(found == expected, f"slider at {seconds} s: partitioned links, primaries, down regions {found}")
-        expect(shown(".differing p") == 1, f"slider at {seconds} s: one snapshot of the rows")
     slider.send_keys(Keys.HOME)
     expect(now() == 0 and shown(".states li") == 0, "slider: Home goes to the start")
-    driver.find_element(By.CSS_SELECTOR, "[data-step='1']").click()
-    expect(now() == 5 and shown(".map .partitioned") == 2, "slider: the next event is the partition")
     play = driver.find_element(By.CSS_SELECTOR, "[data-play]")
     play.click()
-    wait(lambda: now() > 5)
+    wait(lambda: now() > 0)
     play.click()
     paused = now()
     time.sleep(0.3)
-    expect(paused > 5 and now() == paused, "slider: plays and pauses")
+    expect(paused > 0 and now() == paused, "slider: plays and pauses")
     expect(errors(driver) == [], "slider: no errors")
 
 
@@ -357,6 +388,9 @@ def main():
         expect(barriers(driver), "a button without a name would be found")
         for name, words in PAGES.items():
             look(driver, name, make(tool, name, words, folder, inputs).as_uri(), folder)
+            if name in FIRST_SCREEN:
+                first_screen(driver, name, folder)
+        choose_design(driver, folder / "rules.html")
         zoom(driver, folder / "run.html")
         explore_audit(driver, folder / "audit.html")
         slide(driver, tool, folder)

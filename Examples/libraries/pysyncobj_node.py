@@ -3,7 +3,7 @@
 usage: pysyncobj_node.py [ENTRIES]
 
 The log is compacted when it has more than ENTRIES entries. The default is the library's, which a
-short run never reaches. Reads go through the log. docs/wrapping.md explains this file.
+short run never reaches. Reads go through the log. docs/own-strategy.md explains this file.
 """
 
 import gzip

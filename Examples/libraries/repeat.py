@@ -1,4 +1,4 @@
-"""Repeats the verdicts of docs/real-libraries.md. `make test-libraries` runs it.
+"""Repeats the verdicts of docs/validation.md. `make test-libraries` runs it.
 
 usage: repeat.py TOOL FOLDER [LIBRARY]
 

@@ -180,7 +180,7 @@ func useBothDurations(since start: ContinuousClock.Instant) async throws {
   _ = elapsed
 }
 
-// MARK: docs/strategies.md
+// MARK: docs/own-strategy.md
 
 let cells = Table(0, "cells", key: ["key"], columns: ["time", Column("value", .any)])
 

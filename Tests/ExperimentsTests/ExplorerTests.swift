@@ -251,7 +251,10 @@ import Testing
 }
 
 extension ExplorationSurvey {
-  fileprivate var report: String { report(seconds: 1, replay: "explore s.yaml").text }
+  fileprivate var report: String {
+    SearchReport("s", [design(seconds: 1, replay: "explore s.yaml")]).document.text(
+      TextStyle(showsDetails: true))
+  }
 }
 
 extension Explorer.Bounds {

@@ -111,7 +111,7 @@ import Testing
       let isMet = Double(quick) >= limit.share * Double(own.count)
       #expect((busy.verdict(of: limit.name) == .holds) == isMet, "\(limit)\n\(text)")
     }
-    let report = TextReport(replay: "x").text(busy)
+    let report = RunReport.details(of: busy, replay: "x")
     #expect(answered == 1 || !report.contains("No harm"), "\(report)")
 
     // Few clients get the same metrics. Under overload they queue, and few get an answer in time.

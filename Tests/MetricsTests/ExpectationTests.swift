@@ -145,7 +145,7 @@ import Testing
     #expect(run.unjudged.contains(.linearizable) && run.unjudged.contains(.strictSerializable))
     #expect(!run.unjudged.contains(.serializable), "it follows from a stronger one")
     let line = "not tested by the set workload: linearizable, "
-    #expect(TextReport(replay: "x").text(run).contains(line))
+    #expect(RunReport.details(of: run, replay: "x").contains(line))
     var report = SweepReport()
     report.add(run)
     #expect(report.text(replay: "x", TextStyle(showsDetails: true)).contains(line))

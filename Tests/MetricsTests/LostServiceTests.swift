@@ -89,7 +89,7 @@ import Testing
       return
     }
     #expect(run.verdict(of: "rto") == verdict)
-    #expect(!TextReport(replay: "x").text(run).contains("never recovered"))
+    #expect(!RunReport.details(of: run, replay: "x").contains("never recovered"))
   }
 
   @Test func aDeadPrimaryMeetsNoLimitOnLatency() throws {
@@ -100,7 +100,7 @@ import Testing
     let run = try run(scenario("async-primary", faults: "{at: 2s, crash: a}", more: limits))
     #expect(run["write-p99"] < 0.1 && run.verdict(of: "write-p99") == .violated)
     #expect(run.verdict(of: "steady-write-p99") == .holds)
-    let text = TextReport(replay: "x").text(run)
+    let text = RunReport.details(of: run, replay: "x")
     #expect(
       text.contains(
         /write-p99 <= 100ms: not met \(\d+\.\d+ % failed or got no answer in time; \S+ ms without them\)/

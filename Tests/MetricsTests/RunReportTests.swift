@@ -25,12 +25,12 @@ import Testing
     #expect(summary.contains("chain did not meet rto <= 10s and survive region."))
     let table = summary.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
     #expect(table[1...4].map { String($0[$0.count - 2]) } == ["RTO", "✗ never", "0 s", "-"])
-    let details = runs.map { TextReport(replay: "x").text($0) }
+    let details = runs.map { RunReport.details(of: $0, replay: "x") }
     #expect(details[0].contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
     #expect(details[1].contains("requirements: 2 of 2 met"))
     #expect(details[2].contains("rto <= 10s: unknown (the run has no faults. Add failures:"))
 
-    #expect(TextReport(replay: "x").text(runs[0]).contains("survive region: not met"))
+    #expect(RunReport.details(of: runs[0], replay: "x").contains("survive region: not met"))
     #expect(
       JSONReport.object(runs[0]).line.contains(
         #""requirement":"survive region","verdict":"violated""#))

@@ -180,7 +180,7 @@ import Testing
     let others: LostService.Part = try #require(loss.otherPart)
     #expect(loss.locations == ["a", "b"] && loss.ending == .ended)
     #expect(abs(others.share - 0.4) < 0.1 && abs(others.seconds - 3) < 0.5, "\(others)")
-    #expect(TextReport(replay: "x").text(run).contains(/others\slost\s\d\d\s%/))
+    #expect(RunReport.details(of: run, replay: "x").contains(/others\slost\s\d\d\s%/))
   }
 
   // MARK: The length of the run

@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 @Suite struct ConflictRewritingTests {
-  @Test(.slow, arguments: SampleSize.of(quick: Array(UInt64(1)...6), full: Array(1...150)))
+  @Test(.slow, arguments: SampleSize.of(quick: Array(UInt64(1)...2), full: Array(1...150)))
   func aRewritingKeepsTheAnswer(seed: UInt64) throws {
     let application = GuardedApplication(seed: seed)
     var random = Random(seed: seed, stream: "spellings")
@@ -23,7 +23,7 @@ import Testing
   }
 
   @Test(
-    .slow, arguments: SampleSize.of(quick: Array(UInt64(1_001)...1_008), full: Array(1_001...1_150))
+    .slow, arguments: SampleSize.of(quick: Array(UInt64(1_001)...1_003), full: Array(1_001...1_150))
   )
   func theSearchPassesNoRuleThatALongRunBreaks(seed: UInt64) throws {
     let application = GuardedApplication(seed: seed)

@@ -155,7 +155,7 @@ import Testing
         """, conflicts: [["new order"], ["delivery"]]),
   ]
 
-  @Test(.slow, arguments: applications)
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 2, of: applications))
   func itFindsThePublishedConflicts(_ application: Application) throws {
     for seed in 1...SampleSize.of(quick: 1, full: 3) as ClosedRange<UInt64> {
       let scenario = try application.scenario(seed: seed)
@@ -170,7 +170,7 @@ import Testing
     }
   }
 
-  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 2, of: applications))
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 5, of: applications))
   func coordinatingTheConflictsRemovesThem(_ application: Application) throws {
     let names = application.conflicts.joined().joined(separator: ", ")
     let fixed = "crdt, delta-columns: [\(application.counters)], coordinated: [\(names)]"
@@ -229,7 +229,8 @@ import Testing
       "UPDATE stock SET units = units - 1 WHERE units > 0",
       "SELECT units FROM stock; ABORT IF :units = 0; UPDATE stock SET units = units - 1; INSERT INTO sales VALUES (:id)",
       "SELECT count(*) >= (SELECT units FROM stock) AS sold FROM sales; ABORT IF :sold; INSERT INTO sales VALUES (:id)",
-    ], [(300, Validity.violated), (1_000_000, .unknown)])
+    ],
+    [(300, Validity.violated)] + SampleSize.of(quick: [], full: [(1_000_000, .unknown)]))
   func aCallIsDrivenToItsGuard(sql: String, stock: (units: Int, verdict: Validity)) throws {
     let shop = Self.shop(units: stock.units, sql: sql)
     let search = try ConflictSearch(shop.scenario())

@@ -32,12 +32,8 @@ import Testing
     let chosen = [samples[0], samples[20], samples[samples.count - 1]]
     #expect(chosen.map(\.values) == [[[0], [0], [0]], [[5], [2], [2]], [[7], [7], [7]]])
     #expect(chosen.map(\.differingRows) == [0, 1, 0])
-    #expect(
-      chosen[1].examples == [
-        isSQL ? ["t('<b>')", "(x=5)", "(x=2)", "(x=2)"] : ["key 0", "5", "2", "2"]
-      ])
     let page = RunReport([(run, nil)], replay: "again").html(RunFigures(series: series))
-    #expect(page.contains("At 1.50 s, the regions differ on 1 row.") && !page.contains("'<b>'"))
+    #expect(!page.contains("'<b>'"))
     #expect(
       page.contains("7 are &lt;sold&gt;") == isSQL && page.contains("must be &lt;= 6") == isSQL)
   }

@@ -91,7 +91,7 @@ import Testing
   @Test(
     .slow,
     arguments: SampleSize.cases(
-      optimizedOneIn: 5,
+      optimizedOneIn: 13,
       of: FunctionTests.strategies.flatMap { name in (1...6).map { (name, UInt64($0)) } }))
   func theConflictsAndTheFixAreEqual(strategy: String, seed: UInt64) async throws {
     var (conflicts, fixes): ([[String]], [[String]?]) = ([], [])

@@ -84,7 +84,7 @@ import Testing
     #expect(remedy.changes.map(\.path) == ["homes", "workload.transactions.0.sql"])
   }
 
-  @Test(.slow) func aCounterOfWideNumbersCombinesWithARepair() throws {
+  @Test(.fullOnly) func aCounterOfWideNumbersCombinesWithARepair() throws {
     let views = RacyApplication.views
     var application = RacyApplication(
       testDescription: "", schema: views.schema.replacing("views int", with: "views numeric"),

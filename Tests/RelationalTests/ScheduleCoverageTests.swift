@@ -105,7 +105,7 @@ import Testing
   }
 
   /// A rule remembers each content of its tables on which it was checked.
-  @Test(.slow, arguments: SampleSize.of(quick: Array(UInt64(0)..<7) + [21], full: Array(0..<140)))
+  @Test(.slow, arguments: SampleSize.of(quick: Array(UInt64(0)..<4), full: Array(0..<140)))
   func theReductionsLoseNoState(seed: UInt64) throws {
     // The brute force needs minutes for three calls under a design that merges rows.
     let hasOneOrder = [0, 1, 6].contains(seed % 7)

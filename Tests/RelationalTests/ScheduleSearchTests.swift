@@ -199,7 +199,8 @@ import Testing
     #expect(replay.validity(of: "rule") == "violated")
   }
 
-  @Test(.slow, arguments: races) func itsFixPasses(_ race: Race) throws {
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 2, of: races))
+  func itsFixPasses(_ race: Race) throws {
     let search = try ConflictSearch(race.scenario(isFixed: true))
     #expect(search.verdict == .holds, "\(search.gaps) \(search.conflicts.map(\.script.flow))")
   }

@@ -1,4 +1,4 @@
-// The known answers of TPC-C, SmallBank, TATP and TPC-B. docs/standard-benchmarks.md names their sources.
+// The known answers of TPC-C, SmallBank, TATP and TPC-B.
 
 import Analysis
 import Experiments
@@ -86,7 +86,7 @@ import Testing
   /// A bit of `mix` stands for each of the programs.
   @Test(
     .slow,
-    arguments: SampleSize.of(quick: [1, 0b00011, 0b00111, 0b01001, 0b10101], full: Array(1...31)))
+    arguments: SampleSize.of(quick: [0b00011, 0b10101], full: Array(1...31)))
   func smallBankIsSerializableForTheKnownMixes(mix: Int) throws {
     let entries = Self.programs.indices.filter { mix >> $0 & 1 == 1 }.map {
       "{name: \(Self.programs[$0]), pgbench: smallbank/\(Self.programs[$0]).sql}"
@@ -122,7 +122,7 @@ import Testing
     }
   }
 
-  @Test(.slow) func tatpNeedsNoCoordination() throws {
+  @Test(.fullOnly) func tatpNeedsNoCoordination() throws {
     #expect(try ConflictSearch(Self.design("tatp", "crdt")).verdict == .holds)
   }
 

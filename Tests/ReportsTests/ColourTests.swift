@@ -20,7 +20,7 @@ import Testing
     let run = try runScenario(scenario, .forSearching)
     #expect(run.verdict == .holds)
     return RunReport([(run, nil)], replay: "again").html(
-      RunFigures(series: try RunFigures.series(of: [(run, scenario)])))
+      try RunFigures(repeating: [(run, scenario)]))
   }
 
   @Test func lostWritesAreRed() throws {
@@ -58,11 +58,14 @@ import Testing
     let report =
       "Title\n\n  ✓ holds    ✗ fails\n  a   necessary  not necessary\n  a long line that is all red\n"
     let phrases = ["necessary": Validity.violated, "a long line that is all red": .violated]
-    let painted = TextStyle(width: 20, isColored: true).highlighted(PlainReport(report), phrases)
-    #expect(painted.replacing(/\u{1b}\[[0-9]+m/, with: "") == TextTable.fitted(report, to: 20))
+    let plain = PlainReport(report, Conclusion(.holds, because: "fine"))
+    let painted = TextStyle(width: 20, isColored: true).highlighted(plain, phrases)
+    #expect(
+      painted.replacing(/\u{1b}\[[0-9]+m/, with: "") == TextTable.fitted(report, to: 20)
+        + "PASSED: fine.\n")
     #expect(painted.hasPrefix("\u{1b}[1mTitle") && painted.contains("\u{1b}[32m✓"))
     #expect(
-      TextStyle(isColored: true).highlighted(PlainReport(report), phrases).contains(
+      TextStyle(isColored: true).highlighted(plain, phrases).contains(
         "\u{1b}[31mnecessary\u{1b}[0m  not necessary"))
   }
 

@@ -38,7 +38,7 @@ import Testing
     let escaped = name.replacing("<", with: "&lt;")
     let reports: [(text: String, part: String)] = [
       (RunReport([(run, nil)], replay: "again").text(), "async-primary: \(outcome)\n"),
-      (TextReport(replay: "again").text(run), "  \(outcome)\n"),
+      (RunReport.details(of: run, replay: "again"), "  \(outcome)\n"),
       (RunReport([(run, nil)], replay: "again").html(), ": \(outcome)</summary>"),
       (JSONReport.object(run).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.json(planned: 1).line, "\"requirementsVerdict\":\"\(status)\""),
@@ -71,7 +71,7 @@ import Testing
     let scenario = try load(Self.small, ["faults=[{at: 1s, for: 500ms, crash: a}]"])[0]
     let run = try runScenario(scenario, .forSearching)
     let page = RunReport([(run, nil)], replay: "again").html(
-      RunFigures(series: try RunFigures.series(of: [(run, scenario)])))
+      try RunFigures(repeating: [(run, scenario)]))
     let parts = [
       "class=\"scorecard\"", "<h2>Timeline", "class=\"injected\" style=\"left:50%;right:25%;",
       "<i class=\"down\" style", "<h2>Regions", "<summary>Metrics", "<summary>Requirements",

@@ -56,7 +56,7 @@ import Testing
       (run: try Runner.run($0, seed: 1, .forSearching).run, scenario: $0)
     }
     return RunReport(runs.map { ($0.run, nil) }, replay: "splitbrain run t.yaml").html(
-      RunFigures(series: try RunFigures.series(of: runs)))
+      try RunFigures(repeating: runs))
   }
 
   @Test func hostileNamesStayText() throws {

@@ -27,7 +27,7 @@ import Testing
   private static let twoDesigns = runs(of: "Tests/Fixtures/two-designs.yaml")
 
   private func lines(_ runs: [(run: Run, search: FixSearch?)], width: Int = 100) -> [Substring] {
-    RunReport(runs, replay: "splitbrain run quickstart").text(width: width)
+    RunReport(runs, replay: "splitbrain run quickstart").text(.report(width: width))
       .split(separator: "\n", omittingEmptySubsequences: false).dropLast()
   }
 
@@ -74,7 +74,7 @@ import Testing
     var sweep = SweepReport()
     sweep.add(run)
     let texts = [
-      RunReport([(run, nil)], replay: "again").text(), TextReport(replay: "again").text(run),
+      RunReport([(run, nil)], replay: "again").text(), RunReport.details(of: run, replay: "again"),
       sweep.text(replay: "again"),
     ]
     for text in texts {

@@ -18,7 +18,7 @@ struct CommandPage {
     blocks += paragraphs.flatMap(blocks(of:))
     blocks.append(
       "See also [splitbrain](README.md), [splitbrain-live](splitbrain-live.md), "
-        + "[shared flags](../../commands.md#shared-flags) and [exit status](../exit-status.md).")
+        + "[shared flags](../../reports.md#shared-flags) and [exit status](../exit-status.md).")
     return blocks.joined(separator: "\n\n") + "\n"
   }
 

@@ -140,7 +140,7 @@ import Testing
         #expect(tests.contains(part.filter { !$0.isWhitespace }), "\(block)")
       }
     }
-    let guide: String = try text("docs/strategies.md")
+    let guide: String = try text("docs/own-strategy.md")
     let (python, swift) = try (
       text("Examples/nodes/gossip.py"), text("Examples/Sources/Gossip/Gossip.swift")
     )

@@ -34,7 +34,8 @@ import Testing
     #expect(run.measures["availability"] == 1 && run.measures["row"] == nil)
     #expect(Sample(run).verdict(on: "rows") == nil, "it is no guarantee")
     #expect(JSONReport.object(run).line.contains("\"rows\":\(run.history.count)"))
-    #expect(TextReport(replay: "").text(run).contains("  rows          \(run.history.count)\n"))
+    #expect(
+      RunReport.details(of: run, replay: "").contains("  rows          \(run.history.count)\n"))
     var sweep = SweepReport(keepsSamples: true)
     sweep.add(run)
     #expect(sweep.csv.contains("rows (count)") && sweep.metrics.contains("splitbrain_rows{"))
@@ -91,7 +92,7 @@ import Testing
     }
     let run = try Runner.run(scenarios("expect: {wait: \"< 3s\"}", figure)[0], seed: 1).run
     #expect(run.verdict == verdict)
-    #expect(TextReport(replay: "").text(run).contains("  wait "))
+    #expect(RunReport.details(of: run, replay: "").contains("  wait "))
   }
 
   @Test(
@@ -101,7 +102,7 @@ import Testing
   func hasATextInEveryUnit(_ unit: Measure.Unit, _ value: Double) throws {
     let figure = Measure("odd", unit: unit, isBetterHigher: false, definition: "") { _, _ in value }
     let run = try Runner.run(scenarios("", figure)[0], seed: 1).run
-    #expect(TextReport(replay: "").text(run).contains("  odd "))
+    #expect(RunReport.details(of: run, replay: "").contains("  odd "))
   }
 
   @Test(arguments: ["runs", "rto", "linearizable", "evidence", "My figure", ""])

@@ -249,5 +249,5 @@ import Testing
 }
 
 private enum RunbookReportText {
-  static func of(_ run: Run) -> String { TextReport(replay: "x").text(run) }
+  static func of(_ run: Run) -> String { RunReport.details(of: run, replay: "x") }
 }

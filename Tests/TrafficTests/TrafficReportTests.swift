@@ -30,7 +30,7 @@ import Traffic
   }
 
   @Test func people() throws {
-    let lines = TextReport(replay: "").text(try run()).split(separator: "\n").map(String.init)
+    let lines = RunReport.details(of: try run(), replay: "").split(separator: "\n").map(String.init)
     func line(_ start: String) throws -> String {
       try #require(lines.first { $0.hasPrefix(start) }, "\(start)")
     }
@@ -78,7 +78,7 @@ import Traffic
   @Test func nothingWhereThereIsNothing() throws {
     let run = try runScenario(
       "regions: [a, b]\nstrategy: {kind: crdt}\nworkload: {keys: 2}\nduration: 3s")
-    #expect(!TextReport(replay: "").text(run).contains("  place "))
+    #expect(!RunReport.details(of: run, replay: "").contains("  place "))
     #expect(run.measures.traffic == nil)
     #expect(run.measures.places.map(\.name) == ["a", "b"])
     #expect(run.measures.places.allSatisfy { $0.availability == 1 && $0.errorSeconds == 0 })

@@ -38,7 +38,7 @@ def run_case(runner: Runner, case: Case) -> Outcome:
 
 
 def measure(runner: Runner, count: int, seed: int) -> str:
-    """Returns the section of the page."""
+    """Prints the counts for each feature, and returns the section of the page."""
     columns = [
         [run_case(runner, make_case(preset, seed, number + 1)) for number in range(count)]
         for preset in PRESETS
@@ -60,18 +60,21 @@ def measure(runner: Runner, count: int, seed: int) -> str:
     outcomes = [outcome for column in columns for outcome in column]
 
     def names(selects: Callable[[Outcome], bool]) -> str:
-        return ", ".join(f"`{o.case.scenario['name']}`" for o in outcomes if selects(o)) or "none"
+        return ", ".join(f"`{o.case.scenario['name']}`" for o in outcomes if selects(o))
 
     def differs_in_verdict(outcome: Outcome) -> bool:
         return outcome.agrees and bool(outcome.report and outcome.report["differences"])
 
-    return "\n\n".join(
-        [
-            table(["cases", *(f"`{preset}`" for preset in PRESETS)], rows),
-            f"- Other rows or stopped links: {names(lambda o: bool(o.report) and not o.agrees)}.\n"
-            f"- The predicted rows and links, but another verdict: {names(differs_in_verdict)}.\n"
-            f"- Did not finish: {names(lambda o: not o.report)}.",
-            f"Measured with {versions([o.report for o in outcomes if o.report])}, "
-            f"on {count} cases from seed {seed}.",
-        ]
-    )
+    print(table(["cases", *(f"`{preset}`" for preset in PRESETS)], rows))
+    lines = [
+        f"- `{preset}` agrees in {total} cases."
+        for preset, total in zip(PRESETS, rows[0][1:], strict=True)
+    ]
+    problems = {
+        "Other rows or stopped links": names(lambda o: bool(o.report) and not o.agrees),
+        "The predicted rows and links, but another verdict": names(differs_in_verdict),
+        "Did not finish": names(lambda o: not o.report),
+    }
+    lines += [f"- {problem}: {cases}." for problem, cases in problems.items() if cases]
+    reports = [outcome.report for outcome in outcomes if outcome.report]
+    return "\n".join([*lines, "", f"Measured with {versions(reports)}."])

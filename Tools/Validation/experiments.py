@@ -66,7 +66,7 @@ LATENCIES = [
     Metric("read p99", reported("read-p99"), group=READS),
 ]
 LOST = Metric("lost writes", reported("lost-acknowledged-writes"), is_time=False, group=LOSS)
-UNSUCCESSFUL = Metric("failed or timed-out operations", unsuccessful, is_time=False)
+UNSUCCESSFUL = Metric("unsuccessful operations", unsuccessful, is_time=False)
 
 
 @dataclass(frozen=True)

@@ -72,12 +72,14 @@ def schedule_table(recording: Recording, differing: list[str]) -> str:
 
 
 def section(recordings: list[Recording], differing: list[list[str]]) -> str:
+    """Prints the counts for each level and error, and returns the section of the page."""
     totals = [
         f"- `{each.preset}` agrees with {each.server} in {len(each.cases) - len(names)} of "
         f"{len(each.cases)} schedules."
         for each, names in zip(recordings, differing, strict=True)
     ]
-    return "\n\n".join(["\n".join(totals), *map(schedule_table, recordings[:2], differing)])
+    print(*map(schedule_table, recordings[:2], differing), sep="\n\n")
+    return "\n".join(totals)
 
 
 def main() -> None:

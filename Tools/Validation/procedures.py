@@ -39,7 +39,7 @@ def carry_out(runner: Runner, result: Result, scenario: Path) -> Result:
         result.report = runner.run_file(scenario, result.preset)
         result.problem = problem_of(result.report)
     except Refused:
-        result.problem = "a live run [refuses](live-reference.md#privileges) the schema"
+        result.problem = "a live run [refuses](real-servers.md#privileges) the schema"
     except RunFailed as failure:
         print(failure)
         result.problem = "did not finish"
@@ -100,10 +100,9 @@ def measure(runner: Runner, cases: Path) -> str:
         f"- {each.name}, under `{each.preset}`: {each.problem}." for each in results if each.problem
     )
     reports = [each.report for each in results if each.report]
-    steps = sum(report["procedure"]["completed"] for report in reports)
     parts = [
         table(["procedures", *(f"`{preset}`" for preset in PRESETS)], rows),
         "\n".join(others),
-        f"Measured with {versions(reports)}. The runs had {steps:,} steps.",
+        f"Measured with {versions(reports)}.",
     ]
     return "\n\n".join(filter(None, parts))

@@ -63,6 +63,19 @@ class Comparison:
             middle += unit
         return middle + ("" if low == high else f" ({low} to {high})")
 
+    @property
+    def percent(self) -> str:
+        return "" if self.error is None else f"{round(100 * self.error):+,} %".replace("+0 ", "0 ")
+
+    @property
+    def cell(self) -> str:
+        """The real median and the error. The range is shown only if the target rests on it."""
+        if self.result == "unknown":
+            return "unknown"
+        shown = self.real if self.result == "within the spread" else [median(self.real)]
+        text = f"{self.summary(shown)}, {self.percent or 'unknown'}"
+        return f"**{text}**" if self.result == "**miss**" else text
+
     def cells(self, trials: int) -> list[str]:
         known = min(len(self.real), len(self.predicted))
         return [
@@ -70,7 +83,7 @@ class Comparison:
             str(trials) if known == trials else f"{known} of {trials}",
             self.summary(self.real),
             self.summary(self.predicted),
-            "" if self.error is None else f"{round(100 * self.error):+,} %".replace("+0 ", "0 "),
+            self.percent,
             self.result,
         ]
 
@@ -99,8 +112,6 @@ def compare(metric: Metric, trials: list[Trial]) -> Comparison:
 
 
 def headline(comparisons: list[Comparison]) -> str:
-    met = sum(each.result.startswith("within") for each in comparisons)
-
     def worst(group: str) -> str:
         errors = [each.error for each in comparisons if each.metric.group == group]
         known = [abs(error) for error in errors if error is not None]
@@ -108,14 +119,11 @@ def headline(comparisons: list[Comparison]) -> str:
         return f"{f'{100 * max(known):,.0f} %' if is_complete else 'unknown'} for {group}"
 
     *others, last = map(worst, GROUPS)
-    return (
-        f"Against real PostgreSQL and etcd, the largest error is {', '.join(others)} and {last}; "
-        f"{met} of {len(comparisons)} predictions meet their target."
-    )
+    return f"The largest error is {', '.join(others)} and {last}."
 
 
 def measure(runner: Runner) -> str:
-    """Returns the section of the page."""
+    """Prints the full table, and returns the section of the page."""
     with ThreadPoolExecutor(2) as pool:
         started = [
             [pool.submit(run_trial, runner, each, seed + 1) for seed in range(each.trials)]
@@ -123,23 +131,36 @@ def measure(runner: Runner) -> str:
         ]
     results = [[future.result() for future in futures] for futures in started]
     comparisons, rows = [], []
+    by_metric: dict[str, dict[str, str]] = {}
     for experiment, trials in zip(EXPERIMENTS, results, strict=True):
         for metric in experiment.metrics:
             comparisons.append(compare(metric, trials))
             cells = comparisons[-1].cells(len(trials))
             rows.append([f"`{experiment.preset}`", experiment.label, *cells])
+            by_preset = by_metric.setdefault(f"{experiment.label}: {metric.label}", {})
+            by_preset[experiment.preset] = comparisons[-1].cell
     trials = [trial for each in results for trial in each]
     reports = [trial.report for trial in trials if trial.report]
     statuses = Counter(report["status"] for report in reports)
     header = ["preset", "experiment", "metric", "trials", "real", "predicted", "error", "target"]
+    print(
+        headline(comparisons),
+        table(header, rows),
+        f"{statuses['differs']} trials had other verdicts, {statuses['inconclusive']} left a check "
+        f"undecided and {len(trials) - len(reports)} did not finish.",
+        f"Repeats because of withheld latencies: {sum(trial.repeats for trial in trials)}.",
+        sep="\n",
+    )
+    met = sum(each.result.startswith("within") for each in comparisons)
+    presets = list(dict.fromkeys(each.preset for each in EXPERIMENTS))
     return "\n\n".join(
         [
-            headline(comparisons),
-            table(header, rows),
-            f"Measured with {versions(reports)} on {os.cpu_count()} cores.\n"
-            f"Of {len(trials)} trials, {statuses['confirmed']} had the predicted verdicts, "
-            f"{statuses['differs']} had others, {statuses['inconclusive']} left a check undecided "
-            f"and {len(trials) - len(reports)} did not finish.\n"
-            f"Repeats because of withheld latencies: {sum(trial.repeats for trial in trials)}.",
+            f"{met} of {len(comparisons)} predictions meet their target.",
+            table(
+                ["experiment and metric", *(f"`{preset}`" for preset in presets)],
+                [[name, *(row.get(p, "") for p in presets)] for name, row in by_metric.items()],
+            ),
+            f"Measured with {versions(reports)} on {os.cpu_count()} cores. "
+            f"Of {len(trials)} trials, {statuses['confirmed']} had the predicted verdicts.",
         ]
     )

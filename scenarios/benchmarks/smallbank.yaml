@@ -1,5 +1,5 @@
 # SmallBank on three continents, while one region is cut off.
-# The scripts also run under pgbench (docs/standard-benchmarks.md).
+# The scripts also run under pgbench.
 name: smallbank
 about: >-
   SmallBank's five programs on saving and checking balances. Last-writer-wins creates and destroys
@@ -10,6 +10,8 @@ network: {preset: aws, ordered: true}
 
 workload:
   kind: sql
+  # The paper runs each program as a stored procedure.
+  runs: beside-data
   dialect: postgresql
   # `scale` is the number of customers, and 90 % of the calls go to the first `hot`. Both are the paper's.
   variables: {scale: 18000, hot: 1000}

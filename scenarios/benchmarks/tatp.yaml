@@ -1,5 +1,5 @@
 # TATP on three continents, while one region is cut off.
-# The scripts also run under pgbench (docs/standard-benchmarks.md).
+# The scripts also run under pgbench.
 name: tatp
 about: >-
   TATP is a mobile carrier's register of subscribers, with 80 % reads. Its writes replace values and
@@ -10,6 +10,8 @@ network: {preset: aws, ordered: true}
 
 workload:
   kind: sql
+  # Each transaction takes one round trip, as a stored procedure does.
+  runs: beside-data
   dialect: postgresql
   # `scale` is the number of subscribers. The specification starts at 100000.
   variables: {scale: 2000}

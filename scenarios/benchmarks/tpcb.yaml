@@ -1,5 +1,5 @@
 # TPC-B on three continents, while one region is cut off. These are no official TPC results.
-# The script also runs under pgbench (docs/standard-benchmarks.md).
+# The script also runs under pgbench.
 name: tpcb
 about: >-
   TPC-B adds one amount to an account, a teller and a branch. Last-writer-wins loses some of these

@@ -3,7 +3,7 @@
 #   splitbrain run tpcc
 #   splitbrain curve tpcc --max-rate
 #
-# The scripts also run under pgbench (docs/standard-benchmarks.md).
+# The scripts also run under pgbench.
 name: tpcc
 about: >-
   TPC-C's five transactions and twelve consistency conditions, with orders for each warehouse from all regions.

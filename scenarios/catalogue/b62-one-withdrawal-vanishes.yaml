@@ -3,7 +3,7 @@ bug:
   id: B62
   title: One of two concurrent withdrawals vanishes
   source: >-
-    pgEdge Spock 5.0.9, docs/conflicts.md, 2026 (conflict-free delta-apply columns)
+    pgEdge Spock 5.0.9, docs/models.md, 2026 (conflict-free delta-apply columns)
 about: >-
   Two regions each withdraw 1,000 from one account, and the balance falls by only 1,000. Each region
   replicates the resulting balance, and the later row wins. The fixed configuration replicates the

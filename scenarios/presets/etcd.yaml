@@ -16,7 +16,7 @@ preset:
     leases, watches, compaction, learners, or clients that move to another member. The model
     deduplicates a client's retries, and etcd does not. Recovery probes are writes too, so
     an isolated leader logs them and takes a round trip longer to recover for each
-  # Fitted to the CPU time of real servers (docs/curves.md). The number of cores is an assumption.
+  # Fitted to the CPU time of real servers (docs/validation.md). The number of cores is an assumption.
   machine: {cores: 8, read: 230us, write: 193us, apply: 100us, send: 28us, message: 20us}
   vendor:
     topology: {roles: quorum}

@@ -20,7 +20,7 @@ preset:
   limits: >-
     sequence synchronization or equal commit timestamps. With three or more nodes, changes from
     two peers that arrive together race on real servers, and a run shows only one of the orders
-  # Fitted to the CPU time of real servers (docs/curves.md). The number of cores is an assumption.
+  # Fitted to the CPU time of real servers (docs/validation.md). The number of cores is an assumption.
   machine: {cores: 8, read: 117us, write: 191us, apply: 67us, send: 115us, message: 20us}
   vendor:
     topology: {roles: peers}

@@ -14,7 +14,7 @@ preset:
     loop_wait, so a failover always takes the whole ttl; failsafe_mode; or TCP back-off. An isolated
     primary serves for 25 s, where Patroni 4.1.5 was measured at 15.5 to 24.8 s. The lag limit
     assumes 200 bytes of WAL for each write
-  # Fitted to the CPU time of real servers (docs/curves.md). The number of cores is an assumption.
+  # Fitted to the CPU time of real servers (docs/validation.md). The number of cores is an assumption.
   machine: {cores: 8, read: 120us, write: 195us, apply: 33us, send: 20us, message: 20us}
   vendor:
     topology: {roles: primary}

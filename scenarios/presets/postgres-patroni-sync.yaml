@@ -14,7 +14,7 @@ preset:
     loop_wait, so a failover always takes the whole ttl and an isolated primary serves for 25 s;
     failsafe_mode; or TCP back-off. A silent synchronous standby is replaced after the whole ttl,
     which is the documented worst case
-  # Fitted to the CPU time of real servers (docs/curves.md). The number of cores is an assumption.
+  # Fitted to the CPU time of real servers (docs/validation.md). The number of cores is an assumption.
   machine: {cores: 8, read: 120us, write: 195us, apply: 33us, send: 20us, message: 20us}
   vendor:
     topology: {roles: primary}

@@ -15,7 +15,7 @@ preset:
     replay delay, WAL retention, max_connections or TCP congestion control. After a promotion, the other standbys follow
     the new primary at once. Reconnecting takes three round trips, as with md5 passwords
     and without TLS
-  # Fitted to the CPU time of real servers (docs/curves.md). The number of cores is an assumption.
+  # Fitted to the CPU time of real servers (docs/validation.md). The number of cores is an assumption.
   machine: {cores: 8, read: 120us, write: 195us, apply: 33us, send: 20us, message: 20us}
   vendor:
     topology: {roles: primary}

@@ -17,7 +17,7 @@ preset:
     the later commit wins a conflict on the primary key; a transaction that cannot be applied is
     logged and discarded, and replication continues
   source: >-
-    pgEdge/spock v5.0.9, docs/conflicts.md and src/spock_apply_heap.c
+    pgEdge/spock v5.0.9, docs/models.md and src/spock_apply_heap.c
   date: 2026-12
   limits: >-
     DDL, Snowflake sequences, repeated lookups of a missing row, REPLICA IDENTITY FULL with delta

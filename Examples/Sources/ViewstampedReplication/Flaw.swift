@@ -1,4 +1,4 @@
-// Mistakes that people make when they write this protocol, one at a time: what searches are measured by (docs/benchmarks.md).
+// Mistakes that people make when they write this protocol, one at a time: what searches are measured by (Benchmarks/README.md).
 
 extension ViewstampedReplication {
   /// A bug that is planted on purpose. The strategy then promises what it always does, as one with a bug would.

@@ -123,8 +123,12 @@ extension LiveComparison {
     lines += wrapped("  " + Self.notReplayable) + ["", ""]
     let report =
       details
-      ? TextReport(replay: "").text(real.run) : RunReport([(real.run, nil)], replay: "").text()
+      ? RunReport.details(of: real.run, replay: "")
+      : RunReport([(real.run, nil)], replay: "").text()
+    // A difference from the prediction sets the exit status, whatever the real run's own verdict is.
+    let difference = Conclusion(.violated, because: "the real run differs from the prediction")
     return lines.joined(separator: "\n") + report
+      + (status == .differs ? difference.line(TextStyle()) + "\n" : "")
   }
 
   package var json: JSON {

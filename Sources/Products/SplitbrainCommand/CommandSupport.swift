@@ -77,6 +77,6 @@ package enum CommandSupport {
   package static func write(_ runs: [Run], of scenarios: [Scenario], to folder: String) throws {
     let folders: RunFolders = runFolders(scenarios, folder)
     defer { folders.save() }
-    for run in runs { try folders.write(run, TextReport(replay: "")) }
+    for run in runs { try folders.write(run, replay: "") }
   }
 }

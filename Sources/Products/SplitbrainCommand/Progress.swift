@@ -61,6 +61,12 @@ struct Progress {
   /// Shows a line of its own on a terminal. An empty one clears it.
   static func tell(_ line: String) { if isatty(STDERR_FILENO) == 1 { Terminal.status(line) } }
 
+  /// Shows a verdict on a terminal while the rest of the report is still being computed.
+  static func tellOnce(_ conclusion: Conclusion) {
+    guard isatty(STDERR_FILENO) == 1 else { return }
+    Terminal.error(conclusion.line(TextStyle(width: Terminal.width, showsDetails: true)))
+  }
+
   /// Clears the line.
   func end() {
     bar.end()

@@ -83,8 +83,11 @@ struct ReportWriter {
 
   /// - Parameters:
   ///   - report: All runs; with each of them, if a file needs that.
+  ///   - single: The report of one seed.
   ///   - shown: The runs of one seed, each with what would have kept what it lost.
-  func write(_ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)]) throws {
+  func write(_ report: SweepReport, _ single: RunReport, _ shown: [(run: Run, search: FixSearch?)])
+    throws
+  {
     func write(_ path: String?, _ text: @autoclosure () throws -> String) throws {
       if let path { try WholeFile.write(try text(), to: path) }
     }
@@ -92,7 +95,7 @@ struct ReportWriter {
     cases.requirementRule = report.requirementRule
     try write(files.junit, cases.text)
     try write(
-      files.html, source.seeds == 1 ? try RunReport.page(of: shown, source) : report.html(source))
+      files.html, source.seeds == 1 ? try single.page(source) : report.html(source))
     if let svg = files.svg {
       if let drawing = shown.lazy.compactMap({ WitnessDrawing(of: $0.run) }).first {
         try WholeFile.write(drawing.svg, to: svg)
@@ -104,7 +107,7 @@ struct ReportWriter {
       files.evidence, report.evidence(source, date: ISO8601DateFormatter().string(from: Date())))
     try write(files.trace, try trace(of: shown.map(\.run)))
     try Repository.write(report.annotations(source), to: files.sarif)
-    try write(files.markdown, Repository.summary(before: files.markdown) + markdown(report, shown))
+    try write(files.markdown, Repository.summary(before: files.markdown) + markdown(report, single))
     try write(files.csv, report.csv)
     try write(files.metrics, report.metrics)
     guard let path = files.writeFix else { return }
@@ -114,10 +117,8 @@ struct ReportWriter {
     try write(path, try fixed.text(at: path, after: source.settings))
   }
 
-  func markdown(_ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)]) -> String {
-    source.seeds == 1
-      ? RunReport(shown, replay: source.replay, about: source.about).markdown
-      : report.markdown(source)
+  func markdown(_ report: SweepReport, _ single: RunReport) -> String {
+    source.seeds == 1 ? single.markdown : report.markdown(source)
   }
 
   private func trace(of runs: [Run]) throws -> String {

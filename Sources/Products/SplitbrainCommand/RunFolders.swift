@@ -125,7 +125,7 @@ final class RunFolders {
   }
 
   /// Writes a run's files, and removes those that only an earlier run of the same name had.
-  func write(_ run: Run, _ report: TextReport, _ inputs: [ProcessInput] = []) throws(FileFailure) {
+  func write(_ run: Run, replay: String, _ inputs: [ProcessInput] = []) throws(FileFailure) {
     recordDatabases(of: run)
     guard let out, let reports else { return }
     let name: String = fileName(run.scenario, run.variant, run.seed)
@@ -144,7 +144,9 @@ final class RunFolders {
     }
     try reports.requireFree(texts.map(\.name))
     texts += [
-      ("\(name).txt", Escape.terminal(report.text(run), keepsLines: true)),
+      (
+        "\(name).txt", Escape.terminal(RunReport.details(of: run, replay: replay), keepsLines: true)
+      ),
       ("\(name).json", JSONReport.object(run).text + "\n"),
     ]
     let (history, historyName) = (run.history.written(format), "\(name).history.\(format.rawValue)")

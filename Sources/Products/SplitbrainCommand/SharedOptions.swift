@@ -65,7 +65,7 @@ struct ReportOptions: ParsableArguments {
 }
 
 struct DetailOptions: ParsableArguments {
-  @Flag(help: "Also print the metrics over the seeds, and the guarantees that were not tested.")
+  @Flag(help: "Also print every finding, check and metric.")
   var details: Bool = false
 }
 

@@ -11,22 +11,6 @@ public struct SplitbrainCommand: ParsableCommand {
   public static let configuration = CommandConfiguration(
     commandName: "splitbrain",
     abstract: "Test multi-region replication designs against partitions and outages.",
-    // One line a paragraph: the terminal's width decides where it breaks.
-    discussion: """
-      Simulates several regions in one process. Each region has its own SQLite database, and a \
-      simulated network adds latency, packet loss and partitions. Splitbrain checks consistency \
-      guarantees and measures availability, RTO, RPO, latency and cost. The same scenario and seed \
-      always produce the same run.
-
-      `audit` tests your schema, transactions and migrations. The program splitbrain-live runs a \
-      scenario, or your own tests, on real PostgreSQL or etcd servers.
-
-      Examples:
-        splitbrain play
-        splitbrain init money.yaml --template balance
-        splitbrain run money.yaml
-        splitbrain explore money.yaml --variant crdt
-      """,
     version: ToolVersion.text,
     groupedSubcommands: [
       CommandGroup(
@@ -56,21 +40,44 @@ public struct SplitbrainCommand: ParsableCommand {
       CommandGroup(name: "Scenario file", subcommands: [ValidateCommand.self, SchemaCommand.self]),
     ])
 
-  /// The help prints these after the commands.
-  private static let exitStatuses: String = """
-    Exit status:
-      0    All guarantees and expectations hold
-      1    A guarantee or expectation is violated
-      2    Inconclusive
-      64   Invalid command line
-      65   Invalid scenario, history or results file
-      70   A bug in Splitbrain or in a strategy
-      73   An output file cannot be created
-      74   A write to a file, stdout or stderr failed
-      129  Stopped by SIGHUP
-      130  Stopped by Ctrl-C (SIGINT)
-      143  Stopped by SIGTERM
-    """
+  /// The first screen. It describes the first commands, and only names the others.
+  private static var overview: String {
+    let described: [String] = [
+      "init", "run", "play", "compare", "sweep", "curve", "decide", "audit", "check", "explain",
+    ]
+    let others: [String] = configuration.subcommands.compactMap { $0.configuration.commandName }
+      .filter { !described.contains($0) }
+    let more: [String] = TextTable.broken(
+      "More: " + others.joined(separator: ", "), width: 80, indent: 2)
+    return """
+      Splitbrain runs your SQL in simulated regions, cuts the network between them,
+      and shows which rule breaks, which writes are lost, and what a fix costs.
+
+      Start
+        splitbrain init shop.yaml    Write an example with three designs
+        splitbrain run shop.yaml     Test a primary, a CRDT and a quorum, with fixes
+        splitbrain play shop.yaml    Edit it in a browser, and watch it break
+
+      Ask more of the same file
+        compare   Comparisons: run the designs side by side on many seeds
+        sweep     Chaos runs: inject random faults, and shrink the first failure
+        curve     Benchmarks: find each design's highest throughput
+        decide    Choose active-passive or active-active by RTO, RPO and cost
+
+      Bring your own system
+        audit     Find what breaks if a schema or a query log runs in two regions
+        check     Test a recorded history for consistency
+
+      Look it up
+        explain NAME    Define any word in a report or a scenario
+        help COMMAND    Show a command's options
+        --version       Show the version
+
+      \(more.joined(separator: "\n"))
+
+      Exit status: 0 passed, 1 failed, 2 unknown, 64 and above an error.
+      """
+  }
 
   public init() {}
 
@@ -170,7 +177,7 @@ public struct SplitbrainCommand: ParsableCommand {
     switch exitCode(for: error) {
     case .success:
       let message = fullMessage(for: error)
-      Terminal.out(message + (message == helpMessage() ? "\n\n" + exitStatuses : "") + "\n")
+      Terminal.out((message == helpMessage() ? overview : message) + "\n")
     case .validationFailure:
       Terminal.error(fullMessage(for: error))
       exit(withError: Status.badUsage)

@@ -160,7 +160,8 @@ enum Terminal {
       return nil
     }
     guard let reason else { return }
-    if stream != STDERR_FILENO {
+    // A reader such as `head` closes the pipe on purpose.
+    if stream != STDERR_FILENO, reason != EPIPE {
       let complaint = "splitbrain: stdout cannot be written: \(String(cString: strerror(reason)))\n"
       _ = complaint.utf8CString.withUnsafeBufferPointer {
         Foundation.write(STDERR_FILENO, $0.baseAddress, $0.count - 1)

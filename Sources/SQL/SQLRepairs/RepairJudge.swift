@@ -91,6 +91,14 @@ final class RepairJudge {
     return repaired
   }
 
+  /// Whether a repair makes a call of a counterexample fail, although none of its calls fails in the original.
+  func causesNewError(_ repaired: ScriptRunner, in counterexamples: [RacingCalls]) -> Bool {
+    counterexamples.contains { calls in
+      outcomes(of: calls, on: repaired).contains(where: \.hasFailure)
+        && !outcomes(of: calls, on: original).contains(where: \.hasFailure)
+    }
+  }
+
   // MARK: After the search
 
   /// Checks how concurrent calls end under a repair whose search has passed.

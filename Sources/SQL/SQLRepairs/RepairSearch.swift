@@ -2,6 +2,7 @@
 //
 //     counterexample ── Race ──▶ candidates, in order of preference
 //                                    │ RepairJudge.admit: serial runs are unchanged, and no lock lasts through a pause
+//                                    │ RepairJudge.causesNewError: no call of a known counterexample fails now
 //                                    │ the search for conflicts
 //            another counterexample ◀┤
 //                                    │ RepairJudge.review: racing calls end as in a serial order, without new errors or waits
@@ -54,6 +55,8 @@ final class RepairSearch {
   private var searchCount: Int = 0
   /// The first candidate that passes only by refusing more calls.
   private var lastResort: Found?
+  /// The candidates before that one which cause a new error. They may pass if the application retries.
+  private var needingRetries: [(parts: RepairParts, conflicts: [ConflictSearch.Conflict])] = []
   /// Whether a candidate has left a conflict that no SQL can prevent.
   private var needsOtherDesign: Bool = false
 
@@ -69,7 +72,7 @@ final class RepairSearch {
   }
 
   func result() -> RepairResult {
-    guard let whole = extend([], against: [first]) ?? lastResort else {
+    guard let whole = extend([], against: [first]) ?? firstWithRetries() ?? lastResort else {
       return needsOtherDesign ? .needsOtherDesign : .noRepair
     }
     let found: Found = minimized(whole)
@@ -96,10 +99,7 @@ final class RepairSearch {
         if acceptance == .likeSerialOrder { return found }
         lastResort = lastResort ?? found
       case .rejected(.hasNewError) where lastResort == nil:
-        guard let retries = application.retries,
-          case .accepted = test(all + [retries], against: conflicts)
-        else { continue }
-        lastResort = Found(parts: all + [retries], conflicts: conflicts, acceptance: .refusingMore)
+        needingRetries.append((all, conflicts))
       case .conflict(let next) where next.needsOtherDesign:
         // The search gives up only if an invariant broke. A conflict on a unique index that this candidate has added rules out
         // only this candidate.
@@ -114,17 +114,29 @@ final class RepairSearch {
     return nil
   }
 
+  private func firstWithRetries() -> Found? {
+    guard let retries = application.retries else { return nil }
+    for (parts, conflicts) in needingRetries where searchCount < Self.mostSearches {
+      guard case .accepted = test(parts + [retries], against: conflicts) else { continue }
+      return Found(parts: parts + [retries], conflicts: conflicts, acceptance: .refusingMore)
+    }
+    return nil
+  }
+
   func test(_ parts: RepairParts, against conflicts: [ConflictSearch.Conflict]) -> Verdict {
     guard let changes = application.changes(applying: parts) else { return .rejected(.doesNotLoad) }
     do {
       let repaired: ScriptRunner = try judge.admit(parts, as: changes)
+      let known: [RacingCalls] = conflicts.map(RacingCalls.init)
+      // A search that passes takes seconds, and could not save a candidate with a new error.
+      guard !judge.causesNewError(repaired, in: known) else { return .rejected(.hasNewError) }
       searchCount += 1
       guard let result = search(changes) else { return .unknown }
       if let conflict = result.conflicts.first { return .conflict(conflict) }
       guard result.undecided.isEmpty else { return .unknown }
       return .accepted(
         try judge.review(
-          repaired, counterexamples: conflicts.map(RacingCalls.init),
+          repaired, counterexamples: known,
           errors: result.errors.map(RacingCalls.init)))
     } catch { return .rejected(error) }
   }

@@ -34,7 +34,7 @@ private func shop() throws -> Scenario {
   #expect(String(reflecting: Request.self).hasPrefix("Hummingbird"))
 }
 
-/// docs/library-reference.md has the time of this test.
+/// Prints the time of a sweep, which shows the effect of the trait `Optimized`.
 @Test func sweep() async throws {
   let scenario = try shop()
   let start = ContinuousClock.now

@@ -24,7 +24,8 @@ extension AuditReport {
       return document(isPage: false, own).text(own) + (replay ?? "")
     }
     let isOfHarms: Bool = routed == nil && !damages.isEmpty
-    let room: Int = (isOfHarms ? Self.room.screen : Self.room.other) - (replay == nil ? 0 : 2)
+    // The command adds a line with the verdict.
+    let room: Int = (isOfHarms ? Self.room.screen : Self.room.other) - (replay == nil ? 0 : 2) - 1
     let choices = (2...Self.room.harms).reversed().lazy.map { summary(harms: $0, own) }
     var chosen: Document =
       choices.first { $0.text(own).utf8.count { $0 == 10 } <= room } ?? summary(harms: 2, own)

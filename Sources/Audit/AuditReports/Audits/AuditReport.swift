@@ -1,5 +1,6 @@
 // What all presentations of an audit share: the verdict in words, and the hazards grouped by their cause.
 
+import Checking
 import Auditing
 import Histories
 import Reports
@@ -276,4 +277,17 @@ package struct AuditReport: AuditPresentation {
 
   static let adaptation: String =
     "Some values differ from the log, so that the two transactions meet."
+}
+
+extension Conclusion {
+  /// The last line of an audit. Its first line has the particulars.
+  package init(ofAudit verdict: Validity) {
+    let reason: String =
+      switch verdict {
+      case .holds: "the audit found no new hazard"
+      case .violated: "the audit found a hazard"
+      case .unknown: "the audit could not test everything"
+      }
+    self.init(verdict, because: reason)
+  }
 }

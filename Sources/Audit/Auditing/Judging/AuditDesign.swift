@@ -55,7 +55,8 @@ package struct AuditDesign: Sendable {
       scenario.strategy.capabilities.auditable != nil,
       let preset = scenario.preset
     else {
-      throw AuditError(unknownName(name, "preset that runs SQL", among: Self.names(in: catalog)))
+      throw AuditError(
+        unknownName(name, "preset that can be audited", among: Self.names(in: catalog)))
     }
     let regions: [String] =
       ["a", "b"] + (2..<max(2, preset.regionCounts.lowerBound)).map { "region-\($0 + 1)" }

@@ -1,4 +1,12 @@
-// Gives each writing transaction the queries and the other writers of its request. docs/audit-reference.md states the rules in words.
+// Gives each writing transaction the queries and the other writers of its request.
+//
+// Without comments, a write may depend on:
+// - the queries since its connection's last write, except listings and start-up tests;
+// - an earlier query of the rows that it changes, also on another connection of a pool;
+// - a poll such as `WHERE id > 41`, if the write saves the last ID found;
+// - a preceding transaction that only deletes, because the number of deleted rows can be a check;
+// - a count or a sum that usually follows it, because an application may check its limit after writing;
+// - the two writes before it, because a request can commit several times.
 //
 // Without a comment that states the request, a dependence is certain if it recurs. A conflict that rests on any other is a gap.
 

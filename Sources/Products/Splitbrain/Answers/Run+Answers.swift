@@ -49,7 +49,8 @@ extension Run {
       let name: String = origin[0].fileName
       let source = Provenance(
         file: name, origin, seed: seed, seeds: 1, replayOf: { _ in ReplayLine.text(name, []) })
-      return try RunReport.page(of: [(self, fixSearch)], source)
+      return try RunReport([(self, fixSearch)], replay: source.replay, about: source.about).page(
+        source)
     }
   }
 

@@ -152,6 +152,6 @@ extension Curve: CustomStringConvertible {
 
 extension ConflictSearch: CustomStringConvertible {
   public var description: String {
-    ConflictReport(self, file: scenario.fileName, words: []).text(TextStyle(width: 80))
+    ConflictReport(self, file: "", words: []).text(TextStyle(width: 80, showsDetails: true))
   }
 }

@@ -209,7 +209,7 @@ struct CheckCommand: ParsableCommand {
 
   private func tell(_ report: CheckReport, of history: History) {
     switch explain {
-    case .text: output.print(json: report.json.text) { $0.highlighted(PlainReport(report.text)) }
+    case .text: output.print(json: report.json.text) { $0.highlighted(report.plain) }
     case .svg:
       if let drawing = report.drawing {
         Terminal.out(drawing.svg)

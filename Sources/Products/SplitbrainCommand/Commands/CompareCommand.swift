@@ -87,7 +87,7 @@ struct CandidateOptions: ParsableArguments {
     progress.end()
     if Terminal.isInterrupted, isTable, comparison.runs > 0 {
       Terminal.out(
-        ComparisonTable(comparison, file: scenario).text(TextStyle(width: Terminal.width ?? 80)))
+        ComparisonTable(comparison, file: scenario).text(.report(width: Terminal.width)))
     }
     try Terminal.endIfInterrupted(after: comparison.runs, of: progress.total)
     for complaint in comparison.complaints { Terminal.error(complaint) }
@@ -122,8 +122,8 @@ struct CompareCommand: ParsableCommand {
       splitbrain compare scenarios/quickstart.yaml --seeds 6 --html compare.html
 
       The designs are the scenario's variants. Each seed gives all designs the same clients and \
-      faults, starting with the scenario's own seed. The report says which design is best at what, \
-      or recommends one if the scenario has requirements. It lists each metric's median with its \
+      faults, starting with the scenario's own seed. The report has a row for each design, \
+      and recommends one if the scenario has requirements. --details lists each metric's median with its \
       95 % confidence interval, each guarantee, and a seed to replay for each violation. If the \
       scenario has a cost section, it includes the monthly cost. With a failures section, \
       each design also runs through those failures at each of its places.
@@ -136,6 +136,7 @@ struct CompareCommand: ParsableCommand {
     help: "Write a self-contained HTML report with charts to this file.",
     completion: .file(extensions: ["html"]))
   var html: String?
+  @OptionGroup var depth: DetailOptions
 
   func run() throws {
     Terminal.catchInterrupt()
@@ -149,7 +150,7 @@ struct CompareCommand: ParsableCommand {
     }
     options.output.print(
       json: table.json.text, markdown: table.markdown(command: options.command("compare"))
-    ) { table.text(TextStyle(width: $0.width ?? 80, isColored: $0.isColored)) }
+    ) { table.text(.report(width: $0.width, isColored: $0.isColored, showsDetails: depth.details)) }
     if comparison.verdict != .holds { throw Status.of(comparison.verdict) }
   }
 }

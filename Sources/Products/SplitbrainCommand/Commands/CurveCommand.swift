@@ -35,7 +35,7 @@ struct CurveCommand: ParsableCommand {
   @Flag(help: "Find each design's highest request rate, instead of varying a setting.")
   var maxRate = false
   @Flag(
-    help: "With --max-rate, also print each state of each design, its CPU time, and the method.")
+    help: "Also print every metric and finding. With --max-rate, print each state and the method.")
   var details: Bool = false
   @Option(help: "Number of points in a range, including both ends.") var points = defaultPoints
   @Flag(
@@ -139,7 +139,7 @@ struct CurveCommand: ParsableCommand {
     if let csv { try WholeFile.write(table, to: csv) }
     options.output.print(json: json.text, markdown: document.markdown) {
       document.text(
-        TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: details || !maxRate)
+        TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: details)
       )
     }
   }

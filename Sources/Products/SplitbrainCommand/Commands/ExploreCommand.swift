@@ -77,7 +77,7 @@ struct ExploreCommand: ParsableCommand {
   var svg: String?
   @Flag(
     help:
-      "With a SQL workload, list each condition and the results that it had. With --worker, search for a fix."
+      "Also print every counterexample, and what each search reached. With --worker, search for a fix."
   )
   var details = false
   @OptionGroup var cores: CoreOptions
@@ -126,17 +126,23 @@ struct ExploreCommand: ParsableCommand {
       scenario, overrides.settings, variant: variant, needsPrograms: false)
     Terminal.catchInterrupt()
     var outcomes: [Validity] = []
+    var designs: [SearchedDesign] = []
     var drawing: ScheduleDiagram?
     for var scenario in all where !Terminal.isInterrupted {
       scenario.seed = seed ?? scenario.seed
       guard scenario.tableWorkload == nil else {
-        if !outcomes.isEmpty, output.format == .text { Terminal.out("\n") }
-        outcomes.append(try searchConflicts(scenario, for: worker))
+        outcomes.append(try searchConflicts(scenario, for: worker, &designs))
         continue
       }
-      let survey = try explore(scenario)
+      let survey = try explore(scenario, &designs)
       outcomes.append(survey.outcome)
       drawing = drawing ?? ScheduleDiagram(survey)
+    }
+    if !designs.isEmpty {
+      let document: Document = SearchReport(all[0].name, designs).document
+      output.print(json: "", markdown: document.markdown) {
+        document.text(.report(width: $0.width, isColored: $0.isColored, showsDetails: details))
+      }
     }
     if let svg {
       if let drawing {
@@ -162,7 +168,9 @@ struct ExploreCommand: ParsableCommand {
     return ReplayLine.text("explore", scenario, words)
   }
 
-  private func searchConflicts(_ design: Scenario, for worker: WorkerSearch?) throws -> Validity {
+  private func searchConflicts(
+    _ design: Scenario, for worker: WorkerSearch?, _ designs: inout [SearchedDesign]
+  ) throws -> Validity {
     let isDefault =
       [clients, operations, programs, crashes, copies, states] == [2, 3, 20, 0, 0, 2_000_000]
     guard isDefault, !clocksDiffer, check == nil, timeouts == nil, walks == nil, schedule == nil,
@@ -179,22 +187,37 @@ struct ExploreCommand: ParsableCommand {
       Terminal.error("\(scenario): \(design.title): \(error)")
       throw Status.badInput
     }
-    if let worker { try worker.report(search, withFix: details) } else { try print(search) }
+    if let worker {
+      try worker.report(search, withFix: details)
+    } else {
+      try add(search, to: &designs)
+    }
     for complaint in search.complaints { Terminal.error(complaint) }
     if !search.complaints.isEmpty { throw Status.ourBug }
     return search.verdict
   }
 
-  private func print(_ search: ConflictSearch) throws {
+  /// JSON has a line for each design as soon as it is searched. The other formats have one report in the end.
+  private func add(
+    json: @autoclosure () -> JSON, _ design: @autoclosure () -> SearchedDesign,
+    to designs: inout [SearchedDesign]
+  ) {
+    if output.format == .json { Terminal.out(json().line + "\n") } else { designs.append(design()) }
+  }
+
+  private func add(_ search: ConflictSearch, to designs: inout [SearchedDesign]) throws {
     let report = ConflictReport(
       search, counters: try CounterAdvice(after: search) { Terminal.isInterrupted }, file: scenario,
       words: ReplayLine.flags(overrides.settings, variant: search.scenario.variant))
-    output.print(json: report.json.line) {
-      report.text(TextStyle(width: $0.width, isColored: $0.isColored, showsDetails: details))
-    }
+    let showsAll: Bool = details || output.format == .markdown
+    add(
+      json: report.json, report.design(.report(width: Terminal.width, showsDetails: showsAll)),
+      to: &designs)
   }
 
-  private func explore(_ design: Scenario) throws -> ExplorationSurvey {
+  private func explore(_ design: Scenario, _ designs: inout [SearchedDesign]) throws
+    -> ExplorationSurvey
+  {
     let start = Sweep.wallClock()
     do {
       let explorer = try Explorer(design, bounds, check: check)
@@ -202,9 +225,9 @@ struct ExploreCommand: ParsableCommand {
         Terminal.isInterrupted
       }
       let (seconds, replay) = (Sweep.wallClock() - start, replay(of: design.variant))
-      output.print(json: survey.json(seconds: seconds, replay: replay).line) {
-        $0.highlighted(survey.report(seconds: seconds, replay: replay))
-      }
+      add(
+        json: survey.json(seconds: seconds, replay: replay),
+        survey.design(seconds: seconds, replay: replay), to: &designs)
       return survey
     } catch {
       Terminal.error("\(scenario): \(design.title): \(error)")

@@ -8,8 +8,8 @@ struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init", abstract: "Write a commented scenario file to start from.",
     discussion: """
-      The starter template runs one strategy through a network partition. The templates \
-      balance, cart and usernames test a rule on SQL tables under a primary, a CRDT and a quorum. \
+      The templates tickets, balance, cart and usernames test a rule on SQL tables under a primary, \
+      a CRDT and a quorum. The starter template runs registers through a network partition. \
       The templates tpcc, smallbank, tatp and tpcb are standard benchmarks, with a folder of SQL \
       files. The decision template \
       compares active-passive and active-active designs. It has clients, routing, costs and \
@@ -26,14 +26,14 @@ struct InitCommand: ParsableCommand {
       """)
 
   enum Template: String, ExpressibleByArgument, CaseIterable {
-    case starter, balance, cart, usernames, decision, tpcc, smallbank, tatp, tpcb
+    case tickets, starter, balance, cart, usernames, decision, tpcc, smallbank, tatp, tpcb
   }
 
   @Argument(help: "The file to write.") var name = "scenario.yaml"
   @Option(
     name: .customLong("template"),
     help: .init(
-      "The kind of scenario to write. Default: the template with that name, or starter.",
+      "The kind of scenario to write. Default: the template with that name, or tickets.",
       valueName: "template"))
   var chosen: Template?
   @Option(
@@ -45,7 +45,9 @@ struct InitCommand: ParsableCommand {
 
   /// `init balance` means the template, and `init balance.yaml` only a file.
   private var template: Template {
-    chosen ?? (fromSchema == nil ? Template(rawValue: name) : nil) ?? .starter
+    guard fromSchema == nil else { return chosen ?? .starter }
+    let hasSQL: Bool = ScenarioInput.catalog.tableWorkload != nil
+    return chosen ?? Template(rawValue: name) ?? (hasSQL ? .tickets : .starter)
   }
 
   func validate() throws {
@@ -78,7 +80,7 @@ struct InitCommand: ParsableCommand {
       switch template {
       case .starter: ReplayLine.text(log.log == nil || replay ? "run" : "decide", path, [])
       case .balance, .cart, .usernames: ReplayLine.text(path, ["--html", "report.html"])
-      case .tpcc, .smallbank, .tatp, .tpcb: ReplayLine.text(path, [])
+      case .tickets, .tpcc, .smallbank, .tatp, .tpcb: ReplayLine.text(path, [])
       case .decision: ReplayLine.text("decide", path, ["--html", "decision.html"])
       }
     guard text.utf8.count <= Limits.fileBytes else {

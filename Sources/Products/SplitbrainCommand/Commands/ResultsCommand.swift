@@ -126,7 +126,7 @@ struct ResultsCommand: ParsableCommand {
   /// Prints what all runs came to, and throws its status.
   static func show(
     _ file: ResultsFile, as format: ReportFormat, since before: ResultsFile? = nil,
-    color: ColorChoice, details: Bool
+    color: ColorChoice, details: Bool, shrunk: ShrunkFailure? = nil
   )
     throws
   {
@@ -135,11 +135,12 @@ struct ResultsCommand: ParsableCommand {
     let report = try ResultsInput.carryOut(on: file.path) {
       let report = try ResultsReport(file, since: before)
       let document = try report.document(
-        metrics: details || format == .markdown ? ScenarioInput.catalog.figures : nil)
+        metrics: details || format == .markdown ? ScenarioInput.catalog.figures : nil,
+        shrunk: shrunk)
       let json = try format == .json ? report.json().text : ""
       format.print(color, json: json, markdown: document.markdown) {
         document.text(
-          TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: details))
+          .report(width: $0.width, isColored: $0.isColored, showsDetails: details))
       }
       return report
     }

@@ -9,14 +9,14 @@ struct RunCommand: ParsableCommand {
     commandName: "run",
     abstract: "Run a scenario and report violations, lost writes and metrics.",
     discussion: """
-      Runs every variant of the scenario with the same clients and faults. The examples use the \
+      Runs every design of the scenario with the same clients and faults. The examples use the \
       built-in quickstart scenario and the file that `init` writes.
 
       Examples:
         splitbrain run quickstart
         splitbrain run quickstart --seeds 20
         splitbrain run quickstart --html report.html
-        splitbrain run scenario.yaml --set workload.rate=100/s --set strategy.r=1
+        splitbrain run scenario.yaml --variant quorum --set strategy.r=1
 
       Exit status: 0 if all rules, guarantees and expectations hold; 1 if one is violated, if a \
       short search finds a conflict, or if no design meets the requirements; 2 if a check is \
@@ -34,7 +34,7 @@ struct RunCommand: ParsableCommand {
   var format = RunFormat.text
   @Flag(
     help:
-      "Print every check, counterexample and metric instead of the summary. With json and one seed, add a line for each design's fixes."
+      "Also print every check, counterexample and metric. With json and one seed, add a line for each design's fixes."
   )
   var details = false
   @Flag(
@@ -219,14 +219,15 @@ struct RunCommand: ParsableCommand {
     }
     progress.end()
     let showsFixes: Bool = format.isText || files.html != nil || files.writeFix != nil || details
-    var isConcluded: Bool = false
-    /// Prints the verdict before a long search for fixes, and then its progress.
+    var isLong: Bool = false
+    /// Tells the verdict before a long search for fixes, and then its progress.
     func whenLong(tried: Int) {
-      if !isConcluded {
-        conclude(report, designs.map { ($0.run, nil) }, manySeeds: false, endsHere: false)
+      guard !quiet else { return }
+      if !isLong {
+        Progress.tellOnce(self.report(of: designs.map { ($0.run, nil) }, source).conclusion)
       }
-      isConcluded = true
-      if !quiet { Progress.tell("Searching for a fix: \(Phrase.count(tried, "change")) tried") }
+      isLong = true
+      Progress.tell("Searching for a fix: \(Phrase.count(tried, "change")) tried")
     }
     let searches: [FixSearch?] =
       showsFixes && !Terminal.isInterrupted
@@ -235,19 +236,13 @@ struct RunCommand: ParsableCommand {
         whenLong: format.isText ? whenLong : nil
       ) { Terminal.isInterrupted }
       : designs.map { _ in nil }
-    if isConcluded, !quiet { Progress.tell("") }
+    if isLong { Progress.tell("") }
     let shown = zip(designs, searches).map { (run: $0.run, search: $1) }
     // A file of half the runs would look like one of all.
-    if !Terminal.isInterrupted { try pages.write(report, shown) }
+    let single: RunReport = self.report(of: shown, source)
+    if !Terminal.isInterrupted { try pages.write(report, single, shown) }
     switch format {
-    case .text where isConcluded:
-      Terminal.out(colors.color) {
-        "\n"
-          + RunReport(shown, replay: replay).lateFixes(width: Terminal.width ?? 80, isColored: $0)
-      }
-      // A failing run ends with the line that replays it.
-      if let run = shown.first?.run { Terminal.out("  replay: \(replay) --seed \(run.seed)\n") }
-    case .text: conclude(report, shown, manySeeds: manySeeds)
+    case .text: conclude(report, manySeeds ? nil : single)
     case .json:
       for (run, search) in shown where details {
         guard let search, let fixes = FixReport(search, after: run) else { continue }
@@ -255,7 +250,7 @@ struct RunCommand: ParsableCommand {
       }
       Terminal.out(report.json(planned: jobList.count).line + "\n")
     case .whole(let format) where format.name == "markdown":
-      if !Terminal.isInterrupted { Terminal.document(pages.markdown(report, shown)) }
+      if !Terminal.isInterrupted { Terminal.document(pages.markdown(report, single)) }
     case .whole(let format):
       if !Terminal.isInterrupted { Terminal.document(format.text(report, source)) }
     case .own:
@@ -269,31 +264,20 @@ struct RunCommand: ParsableCommand {
     if report.status != .holds { throw Status.of(report.status) }
   }
 
-  /// What is said of all runs together.
-  private func conclude(
-    _ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)],
-    manySeeds: Bool, endsHere: Bool = true
-  ) {
-    if quiet, report.verdict == .holds, report.requirementsVerdict == .holds { return }
-    if manySeeds {
-      Terminal.out(colors.color) {
-        report.text(
-          replay: replay,
-          TextStyle(width: Terminal.width ?? 80, isColored: $0, showsDetails: details))
-      }
-    } else if !details {
-      return Terminal.out(colors.color) {
-        RunReport(shown, replay: replay).text(width: Terminal.width ?? 80, isColored: $0)
-      }
-    } else {
-      Terminal.out(colors.color) {
-        RunReport(shown, replay: replay).details(
-          TextStyle(width: Terminal.width, isColored: $0), omitsPassed: quiet)
-      }
-    }
-    // Whatever came before, a failing run ends with the line that replays it.
-    if endsHere, shown.count > 1, let bad = report.seedToReplay {
-      Terminal.out("  replay: \(replay) --seed \(bad)\n")
+  private func report(of designs: [(run: Run, search: FixSearch?)], _ source: Provenance)
+    -> RunReport
+  {
+    var report = RunReport(designs, replay: replay, about: source.about)
+    (report.enforcesRequirements, report.omitsPassed) = (enforceRequirements, quiet)
+    return report
+  }
+
+  /// Prints the report of the one seed, or else that of all runs.
+  private func conclude(_ all: SweepReport, _ single: RunReport?) {
+    if quiet, all.verdict == .holds, all.requirementsVerdict == .holds { return }
+    Terminal.out(colors.color) {
+      let style: TextStyle = .report(width: Terminal.width, isColored: $0, showsDetails: details)
+      return single?.text(style) ?? all.text(replay: replay, style)
     }
   }
 
@@ -301,6 +285,6 @@ struct RunCommand: ParsableCommand {
     if case .json = format { Terminal.out(JSONReport.object(run).line + "\n") }
     var saved = run
     saved.source = RunSource(file: scenario, settings: overrides.settings, blackBox: blackBox)
-    try folders.write(saved, TextReport(replay: replay), inputs)
+    try folders.write(saved, replay: replay, inputs)
   }
 }

@@ -32,6 +32,10 @@ struct ShrinkCommand: ParsableCommand {
   @Option(help: "Maximum number of runs.") var runs = 10_000
   @Option(help: "Write the scenario to this file instead of stdout.") var out: String?
   @Flag(help: "Also remove and change the strategy's options.") var simplifyStrategy = false
+  @Flag(
+    name: .customLong("for-ci"),
+    help: "Write a file that fails while the bug exists. By default it expects the violation.")
+  var isForCI: Bool = false
   @OptionGroup var cores: CoreOptions
 
   func validate() throws {
@@ -53,16 +57,17 @@ struct ShrinkCommand: ParsableCommand {
     }
     progress.end()
     let first = shrinker.first
-    let report = ShrinkReport(
+    var report = ShrinkReport(
       shrinker, file: scenario,
       replay: broken.replay(of: scenario, variant: first.scenario.variant, seed: first.seed))
+    report.isForCI = isForCI
     let summary = report.summary(
       limit: Terminal.isInterrupted ? "interrupted" : "reached --runs \(runs)")
     if let out { try WholeFile.write(report.document, to: out, backup: .always) }
     if format == .json {
       Terminal.out(report.json.text + "\n")
     } else if out != nil {
-      Terminal.tell(summary + "\n")
+      Terminal.tell(summary + "\n" + report.conclusion.line(TextStyle()) + "\n")
     } else {
       Terminal.out(report.document)
       Terminal.error(summary)

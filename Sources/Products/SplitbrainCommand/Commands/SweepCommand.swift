@@ -8,9 +8,12 @@ import Splitbrain
 struct SweepCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "sweep",
-    abstract: "Run many seeds and store every result in a SQLite file.",
+    abstract: "Run many seeds or random faults, and shrink the first failure.",
     discussion: """
-      Results are saved in small groups. After an interruption, --resume continues the sweep and \
+      --swarm makes it a chaos run. The report shows the first failure in a small form, with the \
+      command that replays it.
+
+      With --out, every result is saved in a SQLite file. After an interruption, --resume continues the sweep and \
       produces the same file as an uninterrupted one.
 
       --shard splits a sweep over machines, and `merge` combines the files. --shard auto reads the \
@@ -18,6 +21,7 @@ struct SweepCommand: ParsableCommand {
       Kubernetes job or in part of a job array.
 
       Examples:
+        splitbrain sweep quickstart --seeds 10 --swarm
         splitbrain sweep quickstart --seeds 100 --out results.db
         splitbrain sweep quickstart --seeds 200 --out results.db --resume
         splitbrain results results.db
@@ -37,8 +41,11 @@ struct SweepCommand: ParsableCommand {
       "Number of seeds over all shards. Default: 1,000, or the file's with --resume."
   )
   var seeds: Int?
-  @Option(name: .shortAndLong, help: "The SQLite file for the results.")
-  var out: String
+  @Option(
+    name: [.customShort("o"), .customLong("out")],
+    help: .init("Save the results in this SQLite file.", valueName: "out"))
+  var file: String?
+  private var out: String { file ?? SweepRequest.memory }
   @Flag(help: "Continue the sweep if the file exists.") var resume = false
   @Option(help: "Run one shard, such as 3/8. auto and auto/8 ask the batch system.")
   var shard: String?
@@ -66,6 +73,9 @@ struct SweepCommand: ParsableCommand {
 
   func validate() throws {
     try SeedOptions.validate(seeds ?? 1)
+    if file == nil, resume || shard != nil {
+      throw ValidationError("\(resume ? "--resume" : "--shard") requires --out")
+    }
     if html != nil, shard != nil {
       throw ValidationError("--html needs all shards. Merge them, and use results --html")
     }
@@ -83,7 +93,7 @@ struct SweepCommand: ParsableCommand {
       }
     }
     var outputs = OutputPaths(reading: [scenario])
-    try outputs.tryFiles(["--out": out, "--html": html])
+    try outputs.tryFiles(["--out": self.file, "--html": html])
     let scenarios = try ScenarioInput.load(scenario, overrides.settings, variant: variant)
     Terminal.warn(of: scenarios)
     Terminal.catchInterrupt()
@@ -95,7 +105,8 @@ struct SweepCommand: ParsableCommand {
     if let html { try ResultsCommand.writePage(of: file, to: html) }
     guard let part else {
       return try ResultsCommand.show(
-        file, as: output.format, color: output.colors.color, details: depth.details)
+        file, as: output.format, color: output.colors.color, details: depth.details,
+        shrunk: output.format == .json ? nil : shrinkFirstFailure(in: file, of: scenarios))
     }
     if output.format == .json {
       let json = ResultsReport.json(of: part, in: file, seedsRun: campaign.seedsLeft)
@@ -103,6 +114,18 @@ struct SweepCommand: ParsableCommand {
     }
     Terminal.tell(
       "\(out): shard \(part) is complete, \(grouped(campaign.seedsLeft)) seeds were run now\n")
+  }
+
+  /// The report is complete without the small form, so an error only gets a warning.
+  private func shrinkFirstFailure(in file: ResultsFile, of designs: [Scenario]) -> ShrunkFailure? {
+    do {
+      return try ShrunkFailure(firstOf: file, designs, threads: worlds.cores.threads) {
+        Terminal.isInterrupted
+      }
+    } catch {
+      Terminal.error("warning: the first failure could not be shrunk: \(error.reasonOfFailure)")
+      return nil
+    }
   }
 
   /// The file, with this sweep as its plan.
@@ -142,7 +165,7 @@ struct SweepCommand: ParsableCommand {
       }
     }
     progress.end()
-    if Terminal.isInterrupted {
+    if Terminal.isInterrupted, self.file != nil {
       Terminal.error("\(out) has the finished runs. Pass --resume to continue")
     }
     try Terminal.endIfInterrupted(after: file.count(), of: file.plan.runs)

@@ -110,7 +110,7 @@ struct PlayTask {
       Self.send(PlaygroundUpdate.scorecard($0, isSearched: false))
     }
     let source = try source()
-    for index in ([first ?? PlaygroundUpdate.firstHarmed(among: runs)] + runs.indices).distinct {
+    for index in ([first ?? PlaygroundUpdate.featuredDesign(among: runs)] + runs.indices).distinct {
       Self.send(
         try PlaygroundUpdate.view(of: runs[index], scenarios[index], among: runs, in: source))
     }

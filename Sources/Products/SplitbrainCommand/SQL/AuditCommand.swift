@@ -192,7 +192,8 @@
         guard let scenario, scenario.strategy.capabilities.auditable == nil else { continue }
         throw ValidationError(
           unknownName(
-            name, "preset that runs SQL", among: AuditDesign.names(in: ScenarioInput.catalog)))
+            name, "preset that can be audited", among: AuditDesign.names(in: ScenarioInput.catalog))
+        )
       }
     }
 
@@ -278,7 +279,8 @@
     ) throws {
       try write(report, presets: presets)
       output.print(json: report.json.text, markdown: report.markdown) {
-        report.text(TextStyle(width: 80, isColored: $0.isColored, showsDetails: details))
+        let style = TextStyle(width: 80, isColored: $0.isColored, showsDetails: details)
+        return report.text(style) + Conclusion(ofAudit: validity).line(style) + "\n"
       }
       if output.format == .text { Terminal.annotate(report.annotations) }
       for complaint in complaints { Terminal.error(complaint) }

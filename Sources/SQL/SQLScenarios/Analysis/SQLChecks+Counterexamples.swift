@@ -53,7 +53,7 @@ extension SQLChecks {
           ? evidence.otherWriters(
             of: failure.changes.map(\.key), besides: shown, until: failure.state.at) : [])
           .map(evidence.describe(call:))
-        return "The invariant \(verb) \(moment(of: failure, causes, shown: shown)). "
+        return "The rule \(verb) \(moment(of: failure, causes, shown: shown)). "
           + "The query then returned \(found)\(relapse)"
           + (others.isEmpty
             ? "" : ". Those rows were also changed by \(others.joined(separator: " and "))")

@@ -259,7 +259,7 @@ struct SQLEvidence: Sendable {
     let nothing: String =
       record.execution(of: row)?.steps.isEmpty == false ? "changed the schema" : "changed nothing"
     let changes = writes.isEmpty ? [nothing] : ordered.prefix(3).map(describe) + more
-    return "\(describe(call: call)), in \(history.regionName(of: row) ?? "") at "
+    return "\(describe(call: call)), from \(history.regionName(of: row) ?? "") at "
       + "\(fixed(seconds(history.calls[row]), 3)) s: \(changes.joined(separator: "; "))"
   }
 

@@ -1,5 +1,6 @@
 // The search for conflicts among one group of transactions. It decides what is searched first, and how much work each part gets.
-// Small counterexamples come first.
+// Small counterexamples come first. Only schedules from the initial data count towards a scope. docs/rules.md states what a pass
+// covers, so change that page with any bound of a scope.
 
 import Histories
 import Relational

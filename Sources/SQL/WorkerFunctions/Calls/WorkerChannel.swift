@@ -1,4 +1,4 @@
-// The JSON lines that the tool exchanges with its worker, on standard input and standard output. docs/python-reference.md lists them.
+// The JSON lines that the tool exchanges with its worker, on standard input and standard output. docs/python.md lists them.
 
 import Foundation
 import Simulation

@@ -129,7 +129,7 @@ public struct Bill: Sendable {
 
   private static let errorOfEstimate: Double = 0.5
 
-  /// Returns the items with their errors. docs/costs.md gives the reason for each share.
+  /// Returns the items with their errors. docs/decide-reference.md gives the reason for each share.
   private static func withErrors(metered: [Item], fixed: [Item], _ meter: Meter) -> [Item] {
     func marked(_ item: Item, shared: Double, sampling: Double) -> Item {
       var item = item

@@ -78,7 +78,7 @@ extension Judge {
     }
     for name in violated.filter(isInvariant).map(\.rawValue) {
       flaws.append(
-        Flaw(kind: .breaksInvariant, text: "breaks the invariant '\(name)'", invariant: name))
+        Flaw(kind: .breaksInvariant, text: "breaks the rule '\(name)'", invariant: name))
     }
     let refused = [("requests", service.all), ("writes", service.writes)].first {
       $0.1.count >= 10 && $0.1.refusedShare > 0.5

@@ -83,7 +83,7 @@ extension Run {
       tables.map(\.foreign).reduce(0, +), counts.map(\.all).reduce(0, +)
     )
     return
-      "\(grouped(foreign)) of \(grouped(all)) row writes were merged into another home ("
+      "\(grouped(foreign)) of \(grouped(all)) writes changed a row whose home is another region ("
       + tables.map { "\($0.table) \(grouped($0.foreign))" }.joined(separator: ", ") + ")."
   }
 

@@ -86,7 +86,7 @@ package struct RunFindings: Sendable {
   /// The metrics that the scorecard's table shows.
   package static let shownMetrics: [Measure] = [
     .lostAcknowledgedWrites, .discardedWrites, .lostUpdates, .availability, .writeP99, .rto,
-    .throughput,
+    .throughput, .staleReads,
   ]
 
   /// The start of the remark on a run whose lost writes cannot be counted.

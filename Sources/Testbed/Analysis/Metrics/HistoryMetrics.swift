@@ -1,5 +1,5 @@
 // Latency, availability and recovery time of a recorded history. A history has no recovery probes and does not say when faults
-// began, so these metrics come from the clients' own requests. docs/histories-reference.md describes the method.
+// began, so these metrics come from the clients' own requests. docs/formats.md describes the method.
 
 import Histories
 import Recordings

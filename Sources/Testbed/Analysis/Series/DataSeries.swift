@@ -27,8 +27,6 @@ package struct DataSeries: Sendable {
     /// For each of them, the value of each quantity.
     package let values: [[Double?]]
     package let differingRows: Int
-    /// A few of those rows: a name, and then a text for each region.
-    package let examples: [[String]]
   }
 
   /// One row in all regions.
@@ -45,7 +43,6 @@ package struct DataSeries: Sendable {
 
   /// The number of evenly spaced samples of a SQL run.
   package static let mostSamples: Int = 40
-  private static let mostExamples: Int = 3
 
   package private(set) var quantities: [Quantity]
   /// The last one has the final data, after the faults have healed. It stands at the end of the load.
@@ -98,9 +95,6 @@ package struct DataSeries: Sendable {
       (key: key, data: states.map { $0.data[key] })
     }
     let differing = rows.filter { row in row.data.contains { $0 != row.data[0] } }
-    // A row that every region has shows more than one that has not arrived yet.
-    let examples =
-      differing.filter { !$0.data.contains(nil) } + differing.filter { $0.data.contains(nil) }
     let values = states.enumerated().map { region, state -> [Double?] in
       let stated = zip(invariants, state.results).map { $1.flatMap($0.value) }
       guard let own else { return stated }
@@ -108,8 +102,6 @@ package struct DataSeries: Sendable {
       return stated + [value.map { Double($0) }]
     }
     return Sample(
-      seconds: seconds, regions: regions, values: values, differingRows: differing.count,
-      examples: examples.prefix(Self.mostExamples).map(reader.describe).map { [$0.name] + $0.texts }
-    )
+      seconds: seconds, regions: regions, values: values, differingRows: differing.count)
   }
 }

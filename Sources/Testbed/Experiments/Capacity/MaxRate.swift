@@ -1,5 +1,5 @@
 // The highest load that a design sustains within its latency requirements, with all regions and after the loss of each.
-// docs/curves.md describes the method.
+// docs/throughput.md describes the method.
 
 import Analysis
 import Checking
@@ -91,7 +91,7 @@ public struct MaxRate: Sendable {
   package struct Effort: Sendable {
     /// The requests in a short run at a moderate rate. With 4,000, the rate's sampling error is about 1.6 %.
     package var requests = 4_000
-    /// The most requests in any run.
+    /// The most requests in a run, unless the search needs more to find the rate with all regions.
     package var mostRequests = 20_000
     /// Whether to run some other rates too, for a chart of latency against throughput.
     package var drawsCurve: Bool = false
@@ -174,7 +174,7 @@ extension MaxRate {
             return SearchResult(
               design: task.design, outcome: outcome,
               scaling: effort.drawsCurve && task.lostRegion == nil && estimate.perSecond ?? 0 > 0
-                ? RegionScaling.all(
+                ? try RegionScaling.all(
                   of: test.scenario,
                   rate: (estimate.confirmedPerSecond ?? estimate.perSecond ?? 0) / 8, seed: seeds[0]
                 ) : [],

@@ -38,6 +38,8 @@ struct RateSearch {
   /// The number of forecasts that a search for one seed follows before it bisects.
   private static let mostForecasts: Int = 4
   private static let longestRun = 200.0
+  /// The factor by which a search raises `Effort.mostRequests`, once, if it would otherwise end with a lower bound.
+  private static let extensionOfRuns: Int = 5
   /// The bounds on the short runs of a workload that uses up its data.
   private static let fewestRequests: Int = 15
   private static let mostShortRuns: Int = 15
@@ -98,6 +100,18 @@ struct RateSearch {
     {
       return bound
     }
+    let result: MaxRate.Estimate = try estimate(from: start, seeds: seeds)
+    // Where the use of resources gives no estimate, only longer runs can find the limit.
+    let lacksRequests: Bool = result.isLowerBound && result.perSecond ?? 0 > 0.9 * highestAffordable
+    guard lacksRequests, test.lostRegion == nil else { return result }
+    let reached: Int = Self.step(atMost: highestAffordable)
+    effort.mostRequests *= Self.extensionOfRuns
+    trials.removeAll { $0.failure?.isLimit == true }
+    return try estimate(from: reached, seeds: seeds)
+  }
+
+  /// Finds the highest rate with short runs, and checks it with a long run and with the other seeds.
+  private mutating func estimate(from start: Int, seeds: [UInt64]) throws -> MaxRate.Estimate {
     var step = try highestPassingStep(
       from: start, below: Self.rates.count, seed: seeds[0], isLong: false)
     for (seed, isLong) in [(seeds[0], true)] + seeds.dropFirst().map({ ($0, false) })

@@ -31,15 +31,20 @@ extension ResultsFile {
         }
       designs[run[0]] = design
       do {
-        let drawn: [String] = run[2].split(separator: "\n").map(String.init)
-        var scenario: Scenario = try drawn.isEmpty ? design.get() : design.get().changed(by: drawn)
-        scenario.seed = UInt64(run[3]) ?? scenario.seed
-        scenarios.append(scenario)
+        scenarios.append(try design.get().withDrawn(run[2], runSeed: run[3]))
       } catch {
         warnings.append("The scenario of seed \(run[1]) cannot be read: \(error)")
       }
     }
     return (scenarios, warnings)
+  }
+
+  /// Returns a design with what a swarm drew for a seed, and with the seed of that run. Nil if the file lacks the run.
+  func scenario(of design: Scenario, seed: UInt64) throws -> Scenario? {
+    try rows(
+      "SELECT drawn, run_seed FROM runs WHERE variant = ? AND seed = ?",
+      [.text(design.variant ?? ""), .integer(Int64(truncatingIfNeeded: seed))]
+    ).first.map { try design.withDrawn($0[0], runSeed: $0[1]) }
   }
 
   private func design(_ variant: String, _ catalog: Catalog) throws(ScenarioError) -> Scenario {
@@ -55,6 +60,16 @@ extension ResultsFile {
     // The library sweeps one variant, and stores it as a scenario without variants.
     var scenario: Scenario = all.first { $0.variant == variant } ?? all[0]
     scenario.variant = variant.isEmpty ? nil : variant
+    return scenario
+  }
+}
+
+extension Scenario {
+  /// Applies the columns `drawn` and `run_seed` of a stored run.
+  fileprivate func withDrawn(_ overrides: String, runSeed: String) throws -> Scenario {
+    let drawn: [String] = overrides.split(separator: "\n").map(String.init)
+    var scenario: Scenario = try drawn.isEmpty ? self : changed(by: drawn)
+    scenario.seed = UInt64(runSeed) ?? scenario.seed
     return scenario
   }
 }

@@ -43,14 +43,13 @@ package enum ResultsSchema {
       drawn TEXT NOT NULL,          -- the --set arguments that --swarm drew for this seed, one per line
       unjudged TEXT NOT NULL,       -- promised guarantees that the workload does not test
       overloaded INTEGER NOT NULL,  -- 1 if the metrics exclude many unsent or unanswered requests
-      service TEXT,                 -- who lost service and for how long, in JSON; NULL before 0.7.0
-      -- Releases before 0.6.0 did not write the next seven columns.
+      service TEXT,                 -- who lost service and for how long, in JSON
       setting TEXT,                 -- the length, regions and faults, in words
       faults INTEGER, acknowledged_writes INTEGER, clients INTEGER, clients_never_recovered INTEGER,
       assumptions TEXT,             -- what the simulation takes for granted, one per line
       remarks TEXT,                 -- what else the scorecard says, one per line
-      gaps TEXT,                    -- input that was not modeled as written, in JSON; NULL before 0.7.0
-      requirements TEXT,            -- the verdict on each requirement, in JSON; NULL before 0.8.0
+      gaps TEXT,                    -- input that was not modeled as written, in JSON
+      requirements TEXT,            -- the verdict on each requirement, in JSON
     \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
 
@@ -78,7 +77,7 @@ package enum ResultsSchema {
       message TEXT,                 -- what was found, or why the verdict is unknown
       course TEXT,                  -- with SQL: held, sampled (not every state was checked), healed, unmet-at-start or conflict (broken by a search)
       seconds REAL,                 -- how long a rule that healed was broken
-      counts_rows INTEGER,          -- 1 if result is a number of rows, 0 if it is a value; NULL before 0.7.0
+      counts_rows INTEGER,          -- 1 if result is a number of rows, 0 if it is a value
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
     -- The coverage that --guided recorded for each run in which the strategy's assumptions held.

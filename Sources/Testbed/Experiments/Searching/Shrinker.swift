@@ -75,7 +75,12 @@ package struct Shrinker {
   /// Whether the strategy's options may change too. By default only a swarm's tuning goes, because the rest is the design under test.
   package var simplifiesStrategy = false
 
-  private var kept: [String] { simplifiesStrategy ? [] : ["strategy"] }
+  /// Whether the schema, the rows and the transactions stay as they are.
+  package var keepsWorkload: Bool = false
+
+  private var kept: [String] {
+    (simplifiesStrategy ? [] : ["strategy"]) + (keepsWorkload ? ["workload"] : [])
+  }
   private let circumstances: Circumstances
   private let threads: Int
   private var options = RunOptions.forSearching
@@ -197,6 +202,22 @@ package struct Shrinker {
     }
   }
 
+  /// The smallest scenario with an `expect:` that forbids what it shows, so that it fails while the bug exists.
+  package var regressionTest: Setting {
+    let source: Setting = best.scenario.source
+    let isInvariant: Bool = best.scenario.invariants.contains { $0.name == signature.check }
+    let demand: Setting? =
+      switch signature.kind {
+      case .check: isInvariant ? nil : .word("holds")
+      case .limit: source["expect"]?[signature.check]
+      case .count: .word("== 0")
+      case .neverRecovered: .word("< \(best.scenario.duration)")
+      case .lostService: .word(">= 100%")
+      }
+    guard let demand else { return source.without(["expect"]) }
+    return source.with("expect", Setting(.map([])).with(signature.check, demand))
+  }
+
   /// Rounds the times of the faults and of the script as far as the anomaly allows: all together, and then each of a few entries.
   private mutating func roundTimes(_ isInterrupted: () -> Bool) {
     let sections: [String] = ["faults", "script"]
@@ -299,9 +320,12 @@ extension Shrinker.Small {
       failures: result.run.checks.filter { $0.subject == .guarantee && $0.outcome == .violated })
   }
 
-  /// Its file: what is expected is what it shows, and beside each turn of its script stands what came of it.
-  package var document: String {
-    let tree = scenario.source.with("seed", .word("\(seed)"))
+  /// Its file, which expects what it shows.
+  package var document: String { document(scenario.source) }
+
+  /// Returns some settings of this scenario as a file. Beside each turn of its script stands what came of it.
+  package func document(_ source: Setting) -> String {
+    let tree = source.with("seed", .word("\(seed)"))
     guard let script = scenario.script, scenario.tableWorkload == nil else { return tree.document }
     let entries = scenario.scripted(script, seed: seed)["script"]?.elements ?? []
     var rows = Array(turns.indices)

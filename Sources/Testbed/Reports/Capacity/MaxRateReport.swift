@@ -27,10 +27,9 @@ package struct MaxRateReport {
   {
     let shortfalls: [String] = results.compactMap(\.shortfall)
     var sections: [Document.Section] = [
-      Document.Section("", .main, [.figure([""], ""), table, .figure([""], "")]),
-      Document.Section(
-        "", .main, [.html(hasCharts ? latencyAgainstThroughput : ""), .list(remarks + shortfalls)]),
-      Document.Section("Explanations", .detail, [.list(explanations)]),
+      Document.Section("", .main, [table, .gap, .html(hasCharts ? latencyAgainstThroughput : "")]),
+      Document.Section("", .main, [.list(remarks + shortfalls)]).ranked(1),
+      Document.Section("Explanations", .detail, [.list([lead] + explanations)]),
       Document.Section(
         "CPU time of the busiest server for each request", .detail, [.table(cpuRows)]),
       Document.Section("Adding regions", .detail, [.html(hasCharts ? scalingCharts : "")]),
@@ -38,11 +37,14 @@ package struct MaxRateReport {
     sections += results.map { section($0, hasCharts: hasCharts) }
     sections.append(Document.Section("Method and limits", .detail, [.list(notes)]))
     let isExtrapolated = results.flatMap(\.estimates).contains { $0.confirmedPerSecond != nil }
-    return Document(
-      title: "\(name): highest request rate", headline: lead,
+    var document = Document(
+      title: "\(name): highest request rate", headline: "",
       verdict: isExtrapolated || results.allSatisfy(\.fallsShort) ? .unknown : .holds, about: about,
       sections: sections,
       scope: "\(name): requests a second, \(Phrase.seeds(seeds))", command: command)
+    document.conclusion = conclusion.pointing(to: "--details, --html FILE")
+    document.limitLines(to: 24, designs: results.count)
+    return document
   }
 
   private func section(_ result: MaxRate, hasCharts: Bool) -> Document.Section {
@@ -70,25 +72,43 @@ package struct MaxRateReport {
     return [["design", "total"] + CPUCause.allCases.map(\.name)] + rows
   }
 
+  /// A fast design is no winner if it breaks a rule or loses a write, or if that is unknown.
+  private var safe: [MaxRate] { results.filter(\.isSafe) }
+
+  /// The highest of some rates among the safe designs, and the designs that have it.
+  private func best(_ estimate: (MaxRate) -> MaxRate.Estimate?) -> (rate: String, names: String)? {
+    let rates: [Double] = safe.map { estimate($0)?.perSecond ?? 0 }
+    let leaders: [MaxRate] = zip(safe, rates).filter { $1 > 0 && $1 == rates.max() }.map(\.0)
+    return leaders.first.flatMap(estimate).map {
+      ($0.rateText, Phrase.list(leaders.map(\.design.name)))
+    }
+  }
+
+  /// No result fails `curve`.
+  private var conclusion: Conclusion {
+    if let only = results.first, results.count == 1 {
+      return Conclusion(nil, because: "the highest rate is \(only.allRegions.rateText)")
+    }
+    let condition: String = safe.count < results.count ? " without harm" : ""
+    guard let (rate, names) = best({ $0.allRegions }) else {
+      return Conclusion(nil, because: "no design was shown to sustain any load\(condition)")
+    }
+    let reason: String = "the highest rate\(condition) is \(rate)"
+    return Conclusion(nil, because: "\(reason), by \(names)", reason)
+  }
+
   var lead: String {
     guard results.count > 1 else { return results.map(\.sentence).joined() }
-    // A fast design that breaks a rule or loses a write is no winner.
-    let safe: [MaxRate] = results.filter { !$0.didHarm }
-    func best(_ estimate: (MaxRate) -> MaxRate.Estimate?) -> String? {
-      let rates: [Double] = safe.map { estimate($0)?.perSecond ?? 0 }
-      let leaders = zip(safe, rates).filter { $1 > 0 && $1 == rates.max() }.map(\.0)
-      return leaders.first.flatMap(estimate).map {
-        "\($0.rateText), by \(Phrase.list(leaders.map(\.design.name)))"
-      }
-    }
     let condition: String =
       safe.count < results.count ? " without a broken rule or a lost write" : ""
     guard let healthy = best({ $0.allRegions }) else {
       return "No design was shown to sustain any load\(condition)."
     }
-    return "The highest rate\(condition) is \(healthy). "
-      + (best { $0.afterWorstLoss }.map { "After the worst loss of a region it is \($0)." }
-        ?? "No such design was shown to sustain a load after the worst loss of a region.")
+    let afterLoss: String? = best { $0.afterWorstLoss }.map {
+      "After the worst loss of a region it is \($0.rate), by \($0.names)."
+    }
+    return "The highest rate\(condition) is \(healthy.rate), by \(healthy.names). "
+      + (afterLoss ?? "No such design was shown to sustain a load after the worst loss of a region.")
   }
 
   /// The method, and the limits that apply to these results.

@@ -30,8 +30,8 @@ extension MaxRateReport {
 extension MaxRate {
   var ownScore: DesignScore { DesignScore(design.name, [rules.ownRun]) }
 
-  /// Whether it broke a rule, or lost an acknowledged write.
-  var didHarm: Bool { !rules.broken.isEmpty || ownScore.writesCell.verdict == .violated }
+  /// Whether every rule held, and no acknowledged write was lost.
+  var isSafe: Bool { rules.verdict == .holds && ownScore.writesCell.verdict != .violated }
 
   fileprivate var cells: [Document.Cell] {
     let load: SteadyLoad? = allRegions.load
@@ -40,7 +40,7 @@ extension MaxRate {
       allRegions.cellText, commits, load?[.p99].map(timeText), allRegions.bottleneck?.resource,
       (afterWorstLoss ?? afterLoss.first)?.cellText,
     ]
-    return [Document.Cell(design.name), rulesCell.marked, lostWritesCell.marked]
+    return [Document.Cell(design.name), rulesCell.marked, ownScore.writesCell(.terse).marked]
       + texts.map { Document.Cell($0 ?? "-") }
   }
 
@@ -51,13 +51,6 @@ extension MaxRate {
     case .unknown: Document.Cell("?", .unknown)
     case .violated: Document.Cell("✗ \(rules.broken.count)", .violated)
     }
-  }
-
-  /// The scorecard's cell, with only its sign and its count.
-  private var lostWritesCell: Document.Cell {
-    let cell: Document.Cell = ownScore.writesCell(hasTotal: false)
-    return Document.Cell(
-      cell.text.split(separator: " ").prefix(2).joined(separator: " "), cell.verdict)
   }
 
   /// Returns a rate without its unit, in the three digits that its sampling error allows.

@@ -170,8 +170,9 @@ extension PresetTable {
       lines.append("")
     }
     let good = rows.count { row in row.sides.allSatisfy { $0.problem == nil } }
-    lines.append("\(good) of \(rows.count) presets behaved as expected")
-    return PlainReport(lines.joined(separator: "\n") + "\n", replays: replays)
+    return PlainReport(
+      lines.joined(separator: "\n") + "\n", replays: replays,
+      Conclusion(verdict, because: "\(good) of \(rows.count) presets behaved as expected"))
   }
 
   /// A table for documents.

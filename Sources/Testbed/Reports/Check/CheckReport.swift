@@ -256,6 +256,17 @@ public struct CheckReport {
     }
   }
 
+  /// The output of `check` with its verdict in the last line.
+  package var plain: PlainReport {
+    let reason: String =
+      switch result.validity {
+      case .holds: "the history satisfies every model that was asked for"
+      case .violated: "the history has an anomaly"
+      case .unknown: "the history could not be checked completely"
+      }
+    return PlainReport(text, Conclusion(result.validity, because: reason))
+  }
+
   /// The output of `check`.
   public var text: String {
     var lines = ["\(file): \(subject), checked in \(fixed(seconds, 3)) s"]

@@ -6,7 +6,7 @@ import Histories
 extension HistoryMetrics {
   /// One line for each metric, or a single line if one reason explains why all are unknown.
   var lines: [String] {
-    func latency(_ summary: LatencySummary) -> String { FiguresReport.percentiles(summary) }
+    func latency(_ summary: LatencySummary) -> String { percentiles(summary) }
     let texts = [
       ("read latency", readLatency.text(latency)), ("write latency", writeLatency.text(latency)),
       ("availability", availability.text(percentText)),
@@ -42,4 +42,9 @@ extension HistoryMetrics.Measured: JSONValue, JSONObject where Value: JSONValue 
     json("value") { own -> Value? in if case .value(let value) = own { value } else { nil } }
     json("unknown") { own -> String? in if case .unknown(let reason) = own { reason } else { nil } }
   }
+}
+
+private func percentiles(_ summary: LatencySummary) -> String {
+  "p50 \(milliseconds(summary.p50))  p95 \(milliseconds(summary.p95))  "
+    + "p99 \(milliseconds(summary.p99))  max \(milliseconds(summary.max))"
 }

@@ -11,9 +11,8 @@ extension Comparison {
 }
 
 extension ComparisonTable {
-  package func text(_ style: TextStyle = TextStyle()) -> String {
-    document(hasCharts: false).text(
-      TextStyle(width: style.width, isColored: style.isColored, showsDetails: true))
+  package func text(_ style: TextStyle = TextStyle(showsDetails: true)) -> String {
+    document(hasCharts: false).text(style)
   }
 
   /// With requirements, it is the decision record.
@@ -32,18 +31,23 @@ extension ComparisonTable {
 
   private var opening: ScoreTable { comparison.decidedScoreTable }
 
+  private var conclusion: Conclusion {
+    comparison.wasInterrupted
+      ? Conclusion(
+        .unknown, because: "the comparison was interrupted, so its results are incomplete")
+      : opening.conclusion(comparison.verdict)
+  }
+
   private var decisionReport: DecisionReport? {
     guard comparison.hasRequirements else { return nil }
     var report = DecisionReport(comparison, Decision(comparison.candidates), [], file: file)
-    report.opening = opening
+    (report.opening, report.conclusion) = (opening, conclusion)
     return report
   }
 
   private func document(command: String = "", about: String = "", hasCharts: Bool) -> Document {
     let decision = Decision(comparison.candidates)
     let decides: Bool = comparison.hasRequirements && !comparison.wasInterrupted
-    let unfinished: String =
-      comparison.wasInterrupted ? "Interrupted: these results are incomplete." : ""
     let answer =
       decides
       ? [decision.reason] + DecisionScope(comparison, decision).limitsOfAnswer : []
@@ -53,29 +57,50 @@ extension ComparisonTable {
       let flaws = run.evidence.flaws.filter { $0.kind != .breaksInvariant }.map(\.text)
       return flaws.isEmpty ? nil : "\(entry.candidate.name) \(Phrase.list(flaws)) \(run.occasion)."
     }
-    let facts = [
-      answer, unsound, comparison.failedChecks, comparison.caveats, comparison.presetLabels,
+    let scorecard: ScoreTable = opening
+    let featured: DesignScore? =
+      scorecard.designs.isEmpty ? nil : scorecard.designs[scorecard.featuredDesign]
+    let harms: [Harm] = featured.map(scorecard.harms) ?? []
+    let worst: String? = harms.first { $0.kind == harms.worst }?.sentence
+    let limits: [String] = scorecard.designs.flatMap(\.unmetLimits).map(\.sentence)
+    var sections: [Document.Section] = [
+      .init("", .main, [.html(hasCharts ? metrics : "")]),
+      .init("", .main, [.list(answer + comparison.caveats)]), scorecard.caveats,
+      .init("", .main, [.list([worst].compactMap(\.self) + unsound + limits)]).ranked(1),
+      .init("", .main, [.list(comparison.presetLabels)]).ranked(2), scorecard.unforbiddenHarm,
+      scorecard.findings, .init("Failed checks", .detail, [.list(comparison.failedChecks)]),
     ]
-    var sections = [Document.Section("", .main, [.list(Array(facts.joined()))])]
-    if comparison.hasMatrix { sections.append(FailureMatrix(decision, file: file).section) }
+    if comparison.hasMatrix {
+      sections.append(FailureMatrix(decision, file: file).section(.detail))
+    }
     if hasCharts {
       sections +=
         [standings]
-        + Document.Section.figures([
-          "Metrics by design": metrics,
-          "Cost breakdown": Self.costChart(comparison.candidates) + costs,
-        ])
+        + Document.Section.figures(["Cost breakdown": Self.costChart(comparison.candidates) + costs]
+        )
     }
     sections += results
     if !hasCharts { sections.append(Document.Section("Prices", .detail, [.list(priceNotes)])) }
     var document = Document(
       title: "\(comparison.name): design comparison",
-      headline: decides ? decision.headline : unfinished,
+      headline: decides ? decision.headline : "",
       verdict: comparison.wasInterrupted ? .unknown : decision.verdict,
-      about: about, sections: sections, scope: "\(comparison.name): \(comparison.scope)",
+      about: about, sections: sections, scope: Phrase.seeds(comparison.seeds),
       command: command)
-    document.scorecard = opening
+    document.scorecard = scorecard
+    document.conclusion = conclusion
+    document.replay = replay(ofWorstIn: featured)
+    document.limitLines(to: 24, designs: comparison.candidates.count)
     return document
+  }
+
+  /// The command that replays the first violation of a design.
+  private func replay(ofWorstIn score: DesignScore?) -> String? {
+    guard let score, let design = comparison.candidates.first(where: { $0.name == score.name })
+    else { return nil }
+    let failed: Sample? = design.allSamples.first { !$0.failedChecks.isEmpty }
+    let harmed: Sample? = design.allSamples.first { $0.score.harms.worst?.severity == .violated }
+    return (failed ?? harmed).flatMap { design.replay(file: file, $0) }?.command
   }
 
   /// The parts of the comparison page that the decision page folds away.
@@ -126,8 +151,8 @@ extension ComparisonTable {
     let same =
       constant.isEmpty
       ? "" : "The same for every design and seed: \(constant.joined(separator: ", "))."
-    return .paragraph(figures.isEmpty ? "" : RowChart.distributionKey)
-      + .figures(Array(figures.prefix(6)))
+    return .figures(Array(figures.prefix(6)))
+      + Chart.footnote(figures.isEmpty ? "" : RowChart.distributionKey)
       + .details("More metrics", .figures(Array(figures.dropFirst(6)))) + .paragraph(same)
   }
 

@@ -33,19 +33,22 @@ struct CurveHarm {
       .map(\.name).distinct
   }
 
-  /// A sentence for each harm to a design, at the first value that has it.
-  func sentences(of design: Int) -> [Document.Cell] {
+  /// The severity of the worst harm to a design's data at one value. Nil if there was none.
+  func severity(of design: Int, at value: Int) -> Validity? {
+    scorecard.harms(of: scores[design][value]).filter { $0.kind != .lostService }.worst?.severity
+  }
+
+  /// A sentence for each harm to a design, at the first value that has it. The worst kind comes first.
+  func sentences(of design: Int) -> [String] {
     let all = zip(axis.values, scores[design]).flatMap { value, score in
       scorecard.harms(of: score).map { (value: value, harm: $0, id: [$0.kind.rawValue, $0.rule]) }
     }
-    return all.map(\.id).distinct.map { id in
+    let ordered = Harm.Kind.allCases.flatMap { kind in all.filter { $0.harm.kind == kind } }
+    return ordered.map(\.id).distinct.map { id in
       let same = all.filter { $0.id == id }
       let others = same.dropFirst().map(\.value)
       let again = others.isEmpty ? "" : " That also happened at \(Phrase.list(others, most: 6))."
-      return Document.Cell(
-        "At \(axis.path)=\(same[0].value), \(same[0].harm.sentence)\(again)",
-        same[0].harm.kind.severity
-      )
+      return "At \(axis.path)=\(same[0].value), \(same[0].harm.sentence)\(again)"
     }
   }
 
@@ -55,7 +58,7 @@ struct CurveHarm {
       let rows = axis.values.indices.map { row in
         [Document.Cell(axis.values[row])] + scores.map { cell($0[row]).marked }
       }
-      return Document.Section(title, .summary, [.table(head: [axis.path] + names, rows: rows)])
+      return Document.Section(title, .detail, [.table(head: [axis.path] + names, rows: rows)])
     }
     let rules = scorecard.ruleNames.map { name in
       section("Rule \"\(name.oneLine)\"") { $0.cell(rule: name) }

@@ -58,56 +58,98 @@ package struct CurveReport {
     let method =
       "Values are medians. With 6 or more seeds, --csv and --html add confidence intervals."
     let harm = CurveHarm(curve)
-    var sections = harm.sections(charts: hasCharts ? ruleCharts(harm) : "")
-    if hasCharts { sections += Document.Section.figures(["Metrics": charts]) }
-    sections += figures.map {
+    let findings: [[String]] = lines.indices.map { self.findings(of: $0, harm) }
+    // Tables that the user asked for are no details.
+    let tables: [Document.Section] = figures.filter { wanted.isEmpty || $0 != mainMetric }.map {
       Document.Section(
-        MetricText.heading($0), .summary, [.table([[$0.name] + lines.map(\.name)] + rows($0))])
+        MetricText.heading($0), wanted.isEmpty ? .detail : .summary,
+        [.table([[curve.axis.path] + lines.map(\.name)] + rows($0))])
     }
-    sections += [
-      Document.Section(
-        "Notes", .main, [.list(notes + [method]), .html(.definitions(of: figures))]),
-      Document.Section("The first failures", .summary, [.replays(reaches.compactMap(\.replay))]),
+    let parts: [[Document.Section]] = [
+      [
+        overview(harm), .init("", .main, [.html(hasCharts ? charts : "")]),
+        .init("", .main, [.gap, .list(findings.compactMap(\.first) + spreads)]).ranked(1),
+        .init("Findings", .detail, [.list(findings.flatMap { $0.dropFirst() })]),
+      ], harm.sections(charts: hasCharts ? ruleCharts(harm) : ""), tables,
+      [
+        .init("Notes", .detail, [.list(notes + [method]), .html(.definitions(of: figures))]),
+        .init("The first failures", .detail, [.replays(reaches.compactMap(\.replay))]),
+      ],
     ]
     var document = Document(
-      title: "\(curve.comparison.name): \(settingName)", headline: lead,
+      title: "\(curve.comparison.name): \(settingName)", headline: "",
       verdict: max(verdicts.min() ?? .unknown, harm.isFound ? .unknown : .holds),
-      about: about, sections: sections, scope: "\(curve.comparison.name): \(scope)",
+      about: about, sections: parts.flatMap(\.self), scope: "\(curve.comparison.name): \(scope)",
       command: command)
-    document.findings = lines.indices.flatMap { findings(of: $0, harm) }
+    document.conclusion = conclusion(harm).pointing(to: "--details, --html FILE")
+    document.limitLines(to: 24 + max(0, curve.axis.values.count - 8), designs: lines.count)
+    if wanted.count > 1 { document.summaryLines = .max }
     return document
+  }
+
+  /// The first metric that was asked for, or else the one that changes most along the axis.
+  private var mainMetric: Measure {
+    func change(_ measure: Measure) -> Double {
+      lines.map { line -> Double in
+        let values: [Double] = line.points.compactMap { $0.spread(measure).median }.filter(
+          \.isFinite)
+        guard let low = values.min(), let high = values.max(), high > 0 else { return 0 }
+        return 1 - low / high
+      }.reduce(0, +)
+    }
+    return wanted.first ?? figures.max { change($0) < change($1) } ?? .p99
+  }
+
+  /// The one table of the summary: the main metric, with a mark where the data was harmed.
+  private func overview(_ harm: CurveHarm) -> Document.Section {
+    let measure: Measure = mainMetric
+    let cells: [[Document.Cell]] = rows(measure).enumerated().map { value, row in
+      [Document.Cell(row[0])]
+        + row.dropFirst().enumerated().map { design, text in
+          let severity: Validity? = harm.severity(of: design, at: value)
+          let mark: String = severity.map { $0 == .violated ? "✗ " : "! " } ?? ""
+          return Document.Cell(mark + text, severity).marked
+        }
+    }
+    let key: String = harm.isFound ? ", with ✗ or ! where a design did harm" : ""
+    return Document.Section(
+      "", .main,
+      [
+        .group(
+          MetricText.heading(measure) + key,
+          [.table(head: [curve.axis.path] + lines.map(\.name), rows: cells)])
+      ])
   }
 
   private var verdicts: [Validity] { lines.map(\.verdict) }
 
-  /// The harm to one design, and then how far it meets the requirements and its promises. Harm is never green.
-  private func findings(of index: Int, _ harm: CurveHarm) -> [Document.Cell] {
-    let line = lines[index]
-    let harms = harm.sentences(of: index)
-    let hasRequirements = curve.comparison.hasRequirements
+  /// The sentences on one design, the most important first. With requirements, that is how far it meets them.
+  private func findings(of index: Int, _ harm: CurveHarm) -> [String] {
+    let line: Curve.Line = lines[index]
+    let harms: [String] = harm.sentences(of: index)
+    guard !curve.comparison.hasRequirements else { return [reach(of: line).text] + harms }
     guard case .upTo(_, let broken, _) = line.reach else {
-      guard !hasRequirements else {
-        return harms + [Document.Cell(reach(of: line).text, harms.isEmpty ? .holds : .unknown)]
-      }
       return harms.isEmpty
-        ? [Document.Cell("\(line.name) did no harm at any value of \(curve.axis.path).", .holds)]
-        : harms
+        ? ["\(line.name) did no harm at any value of \(curve.axis.path)."] : harms
     }
-    let isRepetition =
-      !hasRequirements
-      && (broken.broken?.failedChecks ?? []).allSatisfy(harm.brokenInvariants.contains)
+    let isRepetition: Bool =
+      (broken.broken?.failedChecks ?? []).allSatisfy(harm.brokenInvariants.contains)
       && broken.flawed?.evidence.flaws.allSatisfy { $0.kind == .breaksInvariant } == true
-    return harms + (isRepetition ? [] : [Document.Cell(reach(of: line).text, broken.verdict)])
+    return (isRepetition ? [] : [reach(of: line).text]) + harms
   }
 
-  private var lead: String {
-    guard lines.count > 1, curve.comparison.hasRequirements else { return "" }
-    let passing = lines.filter { $0.verdict == .holds }.map(\.name)
-    let goal = "the requirements at every tested value of \(scope)"
-    if passing.count == lines.count { return "All \(lines.count) designs satisfy \(goal)." }
-    return passing.isEmpty
-      ? "None of the \(lines.count) designs satisfy \(goal)."
-      : "Designs that satisfy \(goal): \(Phrase.list(passing))."
+  /// No result fails `curve`.
+  private func conclusion(_ harm: CurveHarm) -> Conclusion {
+    let all: String = Phrase.count(lines.count, "design")
+    guard !curve.comparison.hasRequirements else {
+      let passing: Int = lines.count { $0.verdict == .holds }
+      return Conclusion(nil, because: "\(passing) of \(all) met every rule at every value")
+    }
+    let harmful: Int = lines.indices.count { design in
+      lines[design].verdict == .violated
+        || curve.axis.values.indices.contains { harm.severity(of: design, at: $0) != nil }
+    }
+    return Conclusion(nil, because: "\(harmful) of \(all) did harm at some value")
   }
 
   /// Facts that the tables and charts do not show.
@@ -115,7 +157,7 @@ package struct CurveReport {
     let promises =
       "Only the rules and each strategy's own guarantees were checked. Add requirements: to the scenario to "
       + "check your limits."
-    return (figures.isEmpty ? ["No metric changes with \(curve.axis.path)."] : []) + spreads + alike
+    return (figures.isEmpty ? ["No metric changes with \(curve.axis.path)."] : []) + alike
       + poolNote + saturationNote
       + (curve.comparison.hasRequirements ? [] : [promises])
   }
@@ -194,8 +236,7 @@ package struct CurveReport {
   var reaches: [(text: String, replay: Replay?)] { lines.map(reach) }
 
   private func reach(of line: Curve.Line) -> (text: String, replay: Replay?) {
-    let passes =
-      curve.comparison.hasRequirements ? "meets the requirements" : "satisfies its guarantees"
+    let passes: String = "meets every rule"
     let values = curve.axis.values
     guard case .upTo(let last, let broken, let again) = line.reach else {
       return ("\(line.name) \(passes) at every value of \(curve.axis.path).", nil)

@@ -7,18 +7,21 @@ import ScenarioFile
 
 /// Dollars a month, as text and JSON.
 package enum BillReport {
-  /// Lines of a run's report.
-  static func lines(_ bill: Bill) -> [String] {
-    let cells = bill.items.map(Self.cells)
+  /// The total, the items, and the extra cost of the faults.
+  static func blocks(_ bill: Bill) -> [Document.Block] {
     let million = bill.perMillionOperations.map { ", \(moneyText($0)) per million operations" }
     let short = bill.isComplete ? "" : " (incomplete: some items have no price)"
-    var head = [
-      "  cost          \(moneyText(bill.monthly)) a month\(short)\(million ?? "")",
-      "      \(bill.provider?.rawValue ?? "own") prices, \(grouped(bill.scale)) × \(basis(bill))",
-    ]
-    if let load = load(of: bill) { head.append("      priced for \(load)") }
-    let table: [String] = TextTable.lines(cells).map { "      \($0)" }
-    return head + table + incident(bill)
+    let basis: String =
+      "\(bill.provider?.rawValue ?? "own") prices, \(grouped(bill.scale)) × \(basis(bill))"
+      + (load(of: bill).map { ", priced for \($0)" } ?? "")
+    return [
+      .paragraph("\(moneyText(bill.monthly)) a month\(short)\(million ?? "")"), .paragraph(basis),
+      items(of: bill),
+    ] + incident(bill)
+  }
+
+  static func items(of bill: Bill) -> Document.Block {
+    .table([["item", "quantity", "unit price", "a month", "source"]] + bill.items.map(cells))
   }
 
   /// Returns the name, quantity, unit price, monthly cost and price source of an item.
@@ -54,16 +57,17 @@ package enum BillReport {
   }
 
   /// What the faults cost besides.
-  private static func incident(_ bill: Bill) -> [String] {
+  private static func incident(_ bill: Bill) -> [Document.Block] {
     guard let incident = bill.incident else { return [] }
     let changed = incident.items.filter { abs($0.dollars ?? 0) >= 0.005 }
     let cells = changed.map { item in
       [item.name, "\(signed(item.quantity)) \(item.unit)", item.dollars.map(dollars) ?? ""]
     }
     return [
-      "      this incident: \(dollars(incident.extra)) in the \(timeText(incident.seconds)) "
-        + "after the first fault"
-    ] + TextTable.lines(cells).map { "        \($0)" }
+      .paragraph(
+        "this incident: \(dollars(incident.extra)) in the \(timeText(incident.seconds)) after the first fault"
+      ), .table([["item", "extra usage", "extra cost"]] + cells),
+    ]
   }
 
   private static func dollars(_ amount: Double) -> String {

@@ -44,7 +44,7 @@ extension DecisionReport {
     let sentences: [String] = all.map { advice in
       let changes: String = ReplayLine.joined(advice.changes.flatMap { ["--set", $0] })
       if advice.loosensRequirements {
-        return "It \(all.count > 1 ? "also " : "")passes if you relax the requirements: \(changes)."
+        return "It \(all.count > 1 ? "also " : "")passes if you relax the rules: \(changes)."
       }
       let price: String =
         Decision.haveEqualCost(advice.design, entry.candidate)

@@ -12,7 +12,7 @@ struct DecisionCharts {
     let bills = ComparisonTable.costChart(decision.ordered.map(\.candidate))
     return [
       .init(
-        "Recovery and cost", .main, [.html(.figures([recovery, bills].filter { !$0.isEmpty }))]),
+        "", .main, [.html(.figures([recovery, bills].filter { !$0.isEmpty }))]),
       decision.failureCharts,
     ]
   }

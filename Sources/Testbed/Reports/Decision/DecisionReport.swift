@@ -17,6 +17,8 @@ package struct DecisionReport {
   package var estimatesSensitivity: Bool = false
   /// The scorecard with which `compare` opens. In `decide`, the matrix has the rules.
   var opening: ScoreTable?
+  /// The verdict of `compare`, whose exit status does not depend on the recommendation.
+  var conclusion: Conclusion?
 
   package init(_ comparison: Comparison, _ decision: Decision, _ flips: [Flip], file: String) {
     self.comparison = comparison
@@ -49,22 +51,19 @@ package struct DecisionReport {
       + comparison.caveats
     let charts =
       hasCharts ? DecisionCharts(comparison: comparison, decision: decision).sections : []
-    var ruledOut: Document.Section = reasons("Ruled out", decision.ruledOut)
-    ruledOut.isRequired = true
     let sections: [[Document.Section]] = [
+      [.init("", .main, [.paragraph(([reason] + decision.tradeOffs).joined(separator: " "))])],
+      [matrix.section(opening == nil ? .main : .detail)], Array(charts.prefix(1)),
       [
-        .init(
-          "", .main,
-          [
-            .paragraph(([reason] + decision.tradeOffs).joined(separator: " ")),
-            .list(facts),
-          ]), matrix.section,
+        .init("", .main, [.gap, .list(facts)]).ranked(2), opening?.caveats ?? .init("", .main, []),
+        reasons("Inconclusive", decision.open).ranked(1),
+        reasons("Ruled out", decision.ruledOut).ranked(1),
         DesignParts.section(of: decision.ordered.map(\.candidate), hasCharts ? .main : .detail),
         year(isOnPage: hasCharts),
-      ], charts, hasCharts ? [.init("Assumed", .main, [.list(scope.assumed)])] : [],
+      ], Array(charts.dropFirst()),
+      hasCharts ? [.init("Assumed", .main, [.list(scope.assumed)])] : [],
       [
-        evidenceOfWinner, reasons("Inconclusive", decision.open),
-        ruledOut, presetOfWinner, adviceSection, requirements,
+        presetOfWinner.ranked(3), evidenceOfWinner, adviceSection, requirements,
         .init("Ranking", .detail, [.table(rankingRows), .note(rankingRule)]),
         .init("The bills", .detail, hasCharts ? [] : bills),
         .init("Normal operation at the real load", .detail, [.table(realLoadRows)]),
@@ -80,7 +79,9 @@ package struct DecisionReport {
       verdict: decision.verdict, about: about, sections: Array(sections.joined()),
       scope: "\(comparison.name): \(comparison.scope)", command: command)
     document.scorecard = opening
-    document.assets = hasCharts && !decision.ruledOut.isEmpty ? RunFigures.assets : []
+    document.conclusion = conclusion ?? decision.conclusion
+    document.limitLines(to: 30, designs: comparison.candidates.count)
+    document.assets = hasCharts && !decision.ruledOut.isEmpty ? RunFigures.chartAssets : []
     return document
   }
 
@@ -102,7 +103,7 @@ package struct DecisionReport {
       entry.findings.map { [Document.Cell($0.requirement.text)] + cells($0, of: entry).dropFirst() }
     }
     return Document.Section(
-      "Evidence for \(entry?.candidate.name ?? "")", .summary,
+      "Evidence for \(entry?.candidate.name ?? "")", .detail,
       [.table(head: ["requirement", "worst", "evidence"], rows: rows ?? [])])
   }
 

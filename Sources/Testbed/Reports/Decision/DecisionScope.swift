@@ -36,7 +36,7 @@ package struct DecisionScope {
 
   /// The requirements, and the assumptions on which the best design's results rest.
   var premises: [String] {
-    let required = "Required: \(decision.requirements.map(\.text).joined(separator: ", "))."
+    let required = "Rules: \(decision.requirements.map(\.text).joined(separator: ", "))."
     guard let entry = decision.ranking.first ?? decision.nearest else { return [required] }
     let scenario = entry.candidate.scenario
     func stated(_ measure: Measure, _ duration: Duration?, _ text: String) -> [String] {

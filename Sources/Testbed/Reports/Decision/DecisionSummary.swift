@@ -26,24 +26,35 @@ extension Decision {
     }
     if !ranking.isEmpty { return "Inconclusive: a missing price decides which design is cheapest." }
     return open.isEmpty
-      ? "No design meets every requirement."
-      : "Inconclusive: no design is known to meet every requirement."
+      ? "No design meets every rule."
+      : "Inconclusive: no design is known to meet every rule."
+  }
+
+  var conclusion: Conclusion {
+    let count: String = "\(ranking.count) of \(Phrase.count(entries.count, "design"))"
+    let reason: String =
+      switch verdict {
+      case .holds: "\(count) \(ranking.count == 1 ? "meets" : "meet") every rule"
+      case .violated: entries.count == 1 ? "the design is ruled out" : "every design is ruled out"
+      case .unknown: ranking.isEmpty ? "the evidence is incomplete" : "a price is missing"
+      }
+    return Conclusion(verdict, because: reason).pointing(to: "--details, --html FILE")
   }
 
   /// Explains the headline.
   var reason: String {
     if let rival = unpricedRival {
-      return "\(Phrase.list(ranking.map(\.candidate.name))) meet every requirement. \(rival.name) "
+      return "\(Phrase.list(ranking.map(\.candidate.name))) meet every rule. \(rival.name) "
         + "costs \(MetricText.median(.cost, of: rival)), with items \(rival.medianBill?.gaps ?? "")."
     }
     guard let winner else { return nearestMiss }
     guard ranking.count > 1 else {
       let verb = open.isEmpty ? "that meets" : "known to meet"
       return entries.count == 1
-        ? "It meets every requirement in every run."
-        : "It is the only one of \(entries.count) designs \(verb) every requirement."
+        ? "It meets every rule in every run."
+        : "It is the only one of \(entries.count) designs \(verb) every rule."
     }
-    let passing = "the \(ranking.count) designs that meet every requirement"
+    let passing = "the \(ranking.count) designs that meet every rule"
     let second = ranking[1].candidate
     let (cost, otherCost) = (
       MetricText.median(.cost, of: winner), MetricText.median(.cost, of: second)
@@ -110,11 +121,11 @@ extension Decision {
     if lost > 0 {
       sentences.append(
         "\(winner.name) loses up to \(Phrase.count(Int(lost), "acknowledged write")) in a failure, "
-          + "which the requirements allow.")
+          + "which the rules allow.")
     } else if exposure > 0 {
       sentences.append(
         "\(winner.name) can lose the writes of the last \(Measure.rpo.text(exposure)), which the "
-          + "requirements allow.")
+          + "rules allow.")
     }
     if let share = runs.map(\.evidence.refusedShare).max(), share > 0.05 {
       sentences.append("It refuses or aborts up to \(percentText(share)) of the requests.")
@@ -150,7 +161,7 @@ extension Decision {
     guard let nearest else {
       return ruledOut.isEmpty
         ? "There are no designs."
-        : "No requirement can be relaxed to help: "
+        : "No rule can be relaxed to help: "
           + ruledOut.compactMap { entry in
             entry.shortcomings.first.map { "\(entry.candidate.name) \($0.text)" }
           }.joined(separator: "; ") + "."
@@ -158,7 +169,7 @@ extension Decision {
     let name = nearest.candidate.name
     guard nearest.verdict == .violated else {
       let unknown = nearest.findings.filter { $0.verdict == .unknown }.map(\.requirement.text)
-      return "\(name) fails no requirement, but "
+      return "\(name) breaks no rule, but "
         + (unknown.isEmpty
           ? (nearest.gaps.isEmpty
             ? "a run could not be simulated." : "it has a gap in its evidence.")

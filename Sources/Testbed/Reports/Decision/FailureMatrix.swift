@@ -45,7 +45,7 @@ struct FailureMatrix {
   private var hasRequirements: Bool { !decision.requirements.isEmpty }
   private var entries: [Decision.Entry] { hasRequirements ? decision.ordered : decision.entries }
 
-  var section: Document.Section {
+  func section(_ prominence: Document.Prominence) -> Document.Section {
     let totals = [Measure.cost, .errorTime].filter { measure in
       entries.contains {
         measure == .cost ? $0.candidate.medianBill != nil : $0.candidate.yearlyDowntime != nil
@@ -80,7 +80,7 @@ struct FailureMatrix {
       example.map { "To replay a cell, run its design with --set cell=\($0), for example." },
     ]
     return Document.Section(
-      "Designs against failures", .main,
+      "Designs against failures", prominence,
       [.table(head: head, rows: rows), .note(notes.compactMap(\.self).joined(separator: " "))])
   }
 

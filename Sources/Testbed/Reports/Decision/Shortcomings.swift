@@ -125,7 +125,7 @@ extension Decision.Entry {
     guard let run = cell.decidingRun else { return "not simulated: \(cell.obstacle ?? "no runs")" }
     let flaws = run.evidence.flaws.map(\.text)
     let checks =
-      flaws.isEmpty ? run.failedChecks.map { "\($0) is not as promised or expected" } : flaws
+      flaws.isEmpty ? run.failedChecks.map { "\($0) failed" } : flaws
     let unmet = candidate.scenario.requirements.filter {
       $0.counts(run, among: candidate.allSamples) && $0.judge(run) == cell.verdict
     }.map { "\($0.text): \(cell.verdict == .violated ? miss(of: $0, in: run) : $0.obstacle(run))" }

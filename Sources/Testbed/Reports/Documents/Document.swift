@@ -19,12 +19,23 @@ package struct Document {
     package let title: String
     package var prominence: Prominence = .detail
     package let blocks: [Block]
-    /// Whether a terminal shows this section and all earlier ones, even beyond `summaryLines`.
-    var isRequired: Bool = false
+    /// If a terminal has too few lines for all sections, those with a lower rank get theirs first.
+    private(set) var rank: Int = 0
 
     package init(_ title: String, _ prominence: Prominence = .detail, _ blocks: [Block]) {
       (self.title, self.prominence) = (title, prominence)
       self.blocks = blocks.filter { !$0.isEmpty }
+    }
+
+    /// The section as the continuation of the one before it.
+    var withoutGap: Section {
+      Section(title, prominence, blocks.filter { if case .gap = $0 { false } else { true } })
+    }
+
+    func ranked(_ rank: Int) -> Section {
+      var section: Section = self
+      section.rank = rank
+      return section
     }
   }
 
@@ -34,6 +45,10 @@ package struct Document {
     /// Explains the block before it. The terminal shows it only with `--details`.
     case note(String)
     case list([String])
+    /// The steps of a counterexample. Without `--details`, a terminal shortens their UUIDs.
+    case statements([String])
+    /// An empty line in a terminal.
+    case gap
     case table(head: [String], rows: [[Cell]])
     /// The terminal shows commands only with `--details`.
     case replays([Replay])
@@ -53,8 +68,10 @@ package struct Document {
     package var isEmpty: Bool {
       switch self {
       case .paragraph(let text), .note(let text): text.isEmpty
-      case .list(let items), .lines(let items), .code(let items), .figure(let items, _):
+      case .list(let items), .statements(let items), .lines(let items), .code(let items),
+        .figure(let items, _):
         items.isEmpty
+      case .gap: false
       case .steps(let steps): steps.isEmpty
       case .table(_, let rows): rows.isEmpty
       case .replays(let replays): replays.isEmpty
@@ -88,11 +105,7 @@ package struct Document {
   package let title: String
   /// What happened to the data of each design. It opens the report.
   var scorecard: ScoreTable?
-  /// Whether the page stresses only the first of the scorecard's sentences and the headline.
-  var hasOneHeadline: Bool = false
-  /// Sentences that stand before the headline, in a report without a scorecard.
-  package var findings: [Cell] = []
-  /// The answer, in one sentence. It can be empty if there is a scorecard or there are findings.
+  /// The answer, in one sentence. It can be empty if there is a conclusion.
   package let headline: String
   package let verdict: Validity
   /// The user's description of the input, or empty.
@@ -102,12 +115,12 @@ package struct Document {
   package let scope: String
   /// The command that reproduces the report, or empty.
   package var command: String = ""
-  /// The command with which the text in a terminal ends.
+  /// The command that shows the worst finding again.
   package var replay: String?
+  /// The verdict that sets the exit status. It ends the text in a terminal, and opens the other formats.
+  package var conclusion: Conclusion?
   /// The most lines in a terminal without `--details`.
   package var summaryLines: Int = 40
-  /// Whether the text ends with one line, and without the replay command.
-  var isCompact: Bool = false
   /// Why the command gives the same result.
   package var reproducibility: String = "The same seeds give the same result on every machine."
   /// Further style sheets and scripts of the page.
@@ -124,5 +137,10 @@ package struct Document {
     self.sections = sections
     self.scope = scope
     self.command = command
+  }
+
+  /// Sets `summaryLines` for a report on some designs. Each design after the third adds a line for its row.
+  mutating func limitLines(to lines: Int, designs: Int) {
+    summaryLines = lines + max(0, designs - 3)
   }
 }

@@ -4,7 +4,9 @@ import Support
 
 extension Document {
   package var markdown: String {
-    let answer = headline.isEmpty ? [] : ["**\(Escape.markdown(headline))**"]
+    let answer: [[String]] = [conclusion?.sentence ?? "", headline].filter { !$0.isEmpty }.map {
+      ["**\(Escape.markdown($0))**"]
+    }
     let context = about.isEmpty ? [] : [["## Context"], [Markdown.prose(about)]]
     let (lead, rest) = (sections.prefix { $0.title.isEmpty }, sections.drop { $0.title.isEmpty })
     let ending = [
@@ -12,8 +14,7 @@ extension Document {
       command.isEmpty ? [] : Markdown.fenced([command], "sh"),
     ]
     let parts: [[[String]]] = [
-      [[Markdown.title(title)]], scorecard?.markdown ?? [],
-      [Markdown.list(findings.map(\.text)), answer],
+      [[Markdown.title(title)]], answer, scorecard?.markdown ?? [],
       lead.flatMap(\.markdown), context,
       rest.flatMap(\.markdown),
       ending,
@@ -36,17 +37,17 @@ extension Document.Block {
     switch self {
     case _ where isEmpty: []
     case .paragraph(let text), .note(let text): [[Escape.markdown(text)]]
-    case .list(let items): [Markdown.list(items)]
+    case .list(let items), .statements(let items): [Markdown.list(items)]
     case .table(let head, let rows): [Markdown.table([head] + rows.map { $0.map(\.text) })]
     case .replays(let replays): [replays.map { "- Replay: " + Markdown.code($0.command) }]
     case .group(let title, let blocks):
-      [["### " + Escape.markdown(title)]] + blocks.flatMap(\.markdown)
+      (title.isEmpty ? [] : [["### " + Escape.markdown(title)]]) + blocks.flatMap(\.markdown)
     case .lines(let lines), .code(let lines), .figure(let lines, _): [Markdown.fenced(lines, "")]
     case .steps(let steps):
       steps.enumerated().flatMap {
         [["**\($0 + 1).** " + Escape.markdown($1.text)]] + Self.code($1.code).markdown
       }
-    case .html: []
+    case .html, .gap: []
     }
   }
 }

@@ -8,12 +8,10 @@ extension Document {
     let (open, folded) = (
       sections.filter { $0.prominence == .main }, sections.filter { $0.prominence != .main }
     )
-    let joined: Markup? =
-      hasOneHeadline ? scorecard?.markup(concluding: Cell(headline, verdict)) : nil
+    let answer: [String] = [conclusion?.sentence ?? "", headline].filter { !$0.isEmpty }
     return Page(
-      title: title, opening: joined ?? scorecard?.markup() ?? "", findings: findings,
-      lead: joined == nil ? headline : "",
-      verdict: verdict,
+      title: title, opening: scorecard?.markup ?? "", lead: answer.joined(separator: " "),
+      verdict: conclusion.map(\.tone) ?? verdict,
       body: open.map(\.markup).joined()
         + .section("Details", (folded + [context]).map(\.markup).joined()),
       command: command,
@@ -42,7 +40,8 @@ extension Document.Block {
     case _ where isEmpty: return ""
     case .paragraph(let text): return .paragraph(text)
     case .note(let text): return Chart.footnote(text)
-    case .list(let items): return .list(items.map { Markup(text: $0) })
+    case .list(let items), .statements(let items): return .list(items.map { Markup(text: $0) })
+    case .gap: return ""
     case .table(let head, let rows):
       let table = Markup.table(head, rows: rows.map { $0.map(\.markup) })
       let isMatrix = rows.joined().contains { !$0.notes.isEmpty }
@@ -60,11 +59,14 @@ extension Document.Block {
 }
 
 extension Document.Cell {
+  /// Whether the text is a number with its unit, which must stay on one line.
+  private var isQuantity: Bool { text.count <= 16 && text.contains(where: \.isNumber) }
+
   fileprivate var markup: Markup {
     let marks: [Validity: String] = [.holds: "✓ ", .violated: "✗ "]
     let value =
       verdict.map { Markup.badge((isMarked ? "" : marks[$0] ?? "") + text, $0) }
-      ?? Markup(text: text)
+      ?? (isQuantity ? .unbroken(text) : Markup(text: text))
     return value + notes.map(Markup.small).joined()
   }
 }

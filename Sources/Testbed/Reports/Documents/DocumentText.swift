@@ -18,6 +18,16 @@ package struct TextStyle {
     (self.width, self.isColored, self.showsDetails) = (width, isColored, showsDetails)
   }
 
+  /// The style of a report on designs. Its table can use the whole terminal, and its prose has 40 to 80 columns.
+  package static func report(width: Int?, isColored: Bool = false, showsDetails: Bool = false)
+    -> TextStyle
+  {
+    let columns: Int = max(40, width ?? 80)
+    var style = TextStyle(width: min(columns, 80), isColored: isColored, showsDetails: showsDetails)
+    style.terminalWidth = columns
+    return style
+  }
+
   fileprivate func painted(_ text: String, _ code: Int) -> String {
     isColored && !text.isEmpty ? "\u{1b}[\(code)m\(text)\u{1b}[0m" : text
   }
@@ -50,7 +60,7 @@ package struct TextStyle {
         let text: String = whole == nil ? cells.joined(separator: "  ") : painted(part, whole)
         return number < opening ? bold(text) : text
       }
-    }.joined(separator: "\n") + report.footer
+    }.joined(separator: "\n") + report.footer(self)
   }
 
   fileprivate func wrapped(_ text: String, indent: String) -> [String] {
@@ -61,27 +71,57 @@ package struct TextStyle {
 }
 
 extension Document {
-  /// Returns the text, which ends in a newline. Without details, it stops at the first item that does not fit.
+  /// Returns the text, which ends in a newline. Without details, it has at most `summaryLines` lines.
   package func text(_ style: TextStyle) -> String {
-    let answer = (findings + [Cell(headline, verdict)]).filter { !$0.text.isEmpty }.flatMap {
-      sentence in
-      style.wrapped(sentence.text, indent: "").map {
-        style.bold(style.painted($0, sentence.verdict))
+    let (opening, closing): ([String], [String]) = (opening(style), closing(style))
+    let room: Int = style.showsDetails ? .max : summaryLines - opening.count - closing.count
+    let all: [String] = opening + body(style, room: room) + closing
+    // Where a section is left out, two empty lines can meet.
+    let lines: [String] = all.indices.filter { !all[$0].isEmpty || $0 > 0 && !all[$0 - 1].isEmpty }
+      .map { all[$0] }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  private func opening(_ style: TextStyle) -> [String] {
+    let answer: [String] =
+      headline.isEmpty
+      ? [] : style.wrapped(headline, indent: "").map { style.bold(style.painted($0, verdict)) }
+    guard conclusion != nil else { return answer }
+    let heading: String = scorecard.map { "\($0.title), \(scope)" } ?? scope
+    let table: [String] = scorecard.map { [""] + $0.table(style) } ?? []
+    return TextTable.broken(heading.oneLine, width: style.width ?? 80, indent: 2).map(style.bold)
+      + table + [""] + answer
+  }
+
+  private func closing(_ style: TextStyle) -> [String] {
+    guard let conclusion else {
+      let more: String = style.showsDetails ? "" : " Add --details for the rest."
+      return [""] + style.wrapped("\(scope).\(more)", indent: "")
+    }
+    return [""] + (replay.map { ["replay: \($0)"] } ?? []) + [conclusion.line(style)]
+  }
+
+  /// Gives the lines to the sections in the order of their ranks. Each rank stops at its first item that does not fit.
+  private func body(_ style: TextStyle, room: Int) -> [String] {
+    let shown: [Section] = sections.filter { style.showsDetails || $0.prominence != .detail }
+    var lines: [[String]] = shown.map { _ in [] }
+    var room: Int = room
+    for rank in Set(shown.map(\.rank)).sorted() {
+      let items = shown.indices.filter { shown[$0].rank == rank }.flatMap { section in
+        shown[section].items(style).map { (section: section, lines: $0) }
+      }
+      for item in items {
+        guard item.lines.count <= room else {
+          lines[item.section] +=
+            lines[item.section].contains { !$0.isEmpty } && room > 0 ? ["  ..."] : []
+          room = max(0, room - 1)
+          break
+        }
+        lines[item.section] += item.lines
+        room -= item.lines.count
       }
     }
-    let shown = sections.filter { style.showsDetails || $0.prominence != .detail }
-    let more = style.showsDetails ? "" : " Add --details for the rest."
-    let closing = style.wrapped("\(scope).\(more)", indent: "")
-    let footer = isCompact ? closing : [""] + closing + (replay.map { ["  replay: \($0)"] } ?? [])
-    let required = shown.lastIndex(where: \.isRequired).map { $0 + 1 } ?? 0
-    var lines: [String] = (scorecard?.lines(style) ?? []) + answer
-    lines += shown.prefix(required).flatMap { $0.items(style).joined() }
-    for item in shown.dropFirst(required).flatMap({ $0.items(style) }) {
-      let room = style.showsDetails ? .max : max(0, summaryLines - footer.count - lines.count)
-      lines += item.count <= room || item.count > summaryLines / 2 ? item.prefix(room) : []
-      if item.count > room { break }
-    }
-    return (lines + footer).joined(separator: "\n") + "\n"
+    return lines.flatMap(\.self)
   }
 }
 
@@ -103,6 +143,11 @@ extension Document.Block {
     case .paragraph(let text): return [style.wrapped(text, indent: indent)]
     case .note(let text): return style.showsDetails ? [style.wrapped(text, indent: indent)] : []
     case .list(let items): return items.map { style.wrapped($0, indent: indent) }
+    case .statements(let sentences):
+      return sentences.map {
+        style.wrapped(style.showsDetails ? $0 : $0.withShortUUIDs, indent: indent)
+      }
+    case .gap: return [[""]]
     case .table(let head, let rows):
       let texts = rows.map { $0.map { $0.isStressed ? $0.text.uppercased() : $0.text } }
       let width: Int? = style.width.map { $0 - indent.count }
@@ -115,7 +160,9 @@ extension Document.Block {
       return style.showsDetails ? replays.map { $0.lines(indent: indent, width: style.width) } : []
     case .group(let title, let blocks):
       var items = blocks.flatMap { $0.items(style, indent: indent + "  ") }
-      if !items.isEmpty { items[0] = style.wrapped(title, indent: indent) + items[0] }
+      if !items.isEmpty, !title.isEmpty {
+        items[0] = style.wrapped(title, indent: indent) + items[0]
+      }
       return items
     case .lines(let lines):
       return [
@@ -139,6 +186,15 @@ extension Document.Block {
       }
     case .figure(let lines, _): return [lines]
     case .html: return []
+    }
+  }
+}
+
+extension String {
+  /// Cuts each UUID to its first four digits. Those that a search makes up start with zeros, so they keep their last four.
+  fileprivate var withShortUUIDs: String {
+    replacing(/([0-9a-f]{4})[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{8}([0-9a-f]{4})/) {
+      $0.1 == "0000" ? "…\($0.2)" : "\($0.1)…"
     }
   }
 }

@@ -1,18 +1,21 @@
 // A report that has only a form for the terminal.
 
-/// Prose, and the commands that replay its failures.
+/// Prose, the commands that replay its failures, and its verdict.
 package struct PlainReport {
   /// Lines that a terminal can wrap. The last one ends in a newline.
   package let prose: String
-  /// These commands end the report. They are never wrapped, so that they can be pasted.
+  /// They are never wrapped, so that they can be pasted.
   package let replays: [String]
+  private let conclusion: Conclusion
 
-  package init(_ prose: String, replays: [String] = []) {
-    (self.prose, self.replays) = (prose, replays)
+  package init(_ prose: String, replays: [String] = [], _ conclusion: Conclusion) {
+    (self.prose, self.replays, self.conclusion) = (prose, replays, conclusion)
   }
 
-  /// The lines of the commands.
-  var footer: String { replays.map { "  replay: \($0)\n" }.joined() }
+  /// The lines after the prose.
+  func footer(_ style: TextStyle) -> String {
+    (replays.map { "replay: \($0)" } + [conclusion.line(style)]).map { $0 + "\n" }.joined()
+  }
 
-  package var text: String { prose + footer }
+  package var text: String { prose + footer(TextStyle()) }
 }

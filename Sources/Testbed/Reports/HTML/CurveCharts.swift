@@ -26,7 +26,7 @@ extension CurveReport {
         Self.latencies.contains(measure) && curve.comparison.requiredLimit(of: measure) == nil
       return canMerge ? rows(measure) : [[measure.name]]
     }
-    return shown.isEmpty ? "" : .paragraph(key) + .figures(shown.map { chart($0).figure })
+    return shown.isEmpty ? "" : .figures(shown.map { chart($0).figure }) + Chart.footnote(key)
   }
 
   /// A chart of the worst value of each invariant that a design broke.

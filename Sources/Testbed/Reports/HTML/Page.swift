@@ -9,10 +9,8 @@ struct Page {
   let title: String
   /// A description of the scenario, or empty.
   var about = ""
-  /// The scorecard, if the page has one.
+  /// What follows the conclusion, such as the scorecard.
   var opening: Markup = ""
-  /// Sentences above the conclusion.
-  var findings: [Document.Cell] = []
   /// The conclusion, in a sentence or two.
   let lead: String
   /// Colours the conclusion.
@@ -46,7 +44,7 @@ struct Page {
       <body>
       <header>
       <h1>\(title)</h1>
-      \(opening)\(conclusion)
+      \(lead.isEmpty ? "" : Document.Cell(lead, verdict).lead)\(opening)
       \(Markup.paragraph(about))
       </header>
       <main>
@@ -60,13 +58,6 @@ struct Page {
 
       """
     return document.text
-  }
-
-  private var conclusion: Markup {
-    let sentences = (findings + [Document.Cell(lead, verdict)]).filter { !$0.text.isEmpty }.map(
-      \.lead)
-    return findings.isEmpty && opening.isEmpty || sentences.isEmpty
-      ? sentences.joined() : "<div class=\"findings\">\(sentences)</div>"
   }
 
   /// Returns a file in Assets/.

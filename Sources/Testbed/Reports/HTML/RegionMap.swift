@@ -18,49 +18,27 @@ struct RegionMap {
 
   private let run: Run
   private let series: RunSeries
-  /// The time that the page shows when it opens.
-  private let initial: Double
   private let centres: [(x: Double, y: Double)]
   private let conditions: [(condition: FaultEffects.Condition, spans: [Span])]
 
-  /// Returns a map for each design, under one time slider.
+  /// Returns the map above its time slider.
   ///
-  /// - Parameter isPlayground: Makes the regions and links buttons, and puts the map first.
-  static func withSlider(_ designs: [(run: Run, series: RunSeries)], isPlayground: Bool = false)
-    -> Markup
-  {
-    guard !designs.isEmpty else { return "" }
-    let time = TimeAxis(designs.map(\.series.scenario))
-    let firstFault = designs.flatMap(\.series.faults.periods).min { $0.from < $1.from }
-    let initial = firstFault.map { ($0.from.seconds + $0.until.seconds) / 2 } ?? 0
-    let maps = designs.map { RegionMap($0.run, $0.series, initial: initial) }
-    let changes = Set(maps.flatMap(\.changes)).filter { $0 < time.seconds }.sorted()
-    let bands = time.bands.map { band -> Markup in
-      let percent = 100 / time.position(time.seconds)
-      let width = max(0.4, (band.range.upperBound - band.range.lowerBound) * percent)
-      return """
-        <rect x="\(band.range.lowerBound * percent)%" width="\(width)%" height="100%">\
-        <title>\(band.label)</title></rect>
-        """
-    }
-    let hasZones = designs.contains { $0.run.topology.cloudRegions.count < $0.run.topology.count }
+  /// - Parameter isEditable: Makes the regions and links buttons.
+  func withSlider(isEditable: Bool) -> Markup {
+    let time = TimeAxis([series.scenario])
+    let hasZones = run.topology.cloudRegions.count < run.topology.count
     let zones = hasZones ? " A wide link joins two zones of one region." : ""
     let homes: String =
-      designs.contains { $0.series.scenario.homes != nil }
+      series.scenario.homes != nil
       ? " With homes, each region lists the first integer keys that it owns." : ""
     return """
-      <div class="maps" data-changes="\(changes.map(JSON.decimal).joined(separator: " "))" \
-      data-unit="\(time.unit.name)" data-unit-seconds="\(time.unit.seconds)">
-      \(isPlayground ? maps.map(\.playground) : [])<div class="slider">
+      <div class="maps" data-unit="\(time.unit.name)" data-unit-seconds="\(time.unit.seconds)">
+      \(isEditable ? editableFigure : figure)<div class="slider">
       <label>Time <output>\(fixed(time.position(initial), 2)) \(time.unit.name)</output></label>
       <div class="track"><input type="range" aria-label="Time" min="0" \
-      max="\(JSON.decimal(time.seconds))" step="any" value="\(JSON.decimal(initial))">
-      <svg aria-hidden="true">\(bands)</svg></div>
-      <div class="tools"><button type="button" data-step="-1">Previous event</button>
-      <button type="button" data-play>Play</button>
-      <button type="button" data-step="1">Next event</button></div>
+      max="\(JSON.decimal(time.seconds))" step="any" value="\(JSON.decimal(initial))"></div>
+      <div class="tools"><button type="button" data-play>Play</button></div>
       </div>
-      \(isPlayground ? "" : Markup.figures(maps.map(\.figure)))
       <p class="note">A link's label is its round-trip time.\(zones) A dashed red link is partitioned. \
       A dotted yellow link drops, delays or duplicates some packets. \
       A region is marked as primary while it considers itself the primary.\(homes)</p>
@@ -68,8 +46,14 @@ struct RegionMap {
       """
   }
 
-  private init(_ run: Run, _ series: RunSeries, initial: Double) {
-    (self.run, self.series, self.initial) = (run, series, initial)
+  /// The time that the map shows when it opens: the middle of the first fault.
+  private var initial: Double {
+    series.faults.periods.min { $0.from < $1.from }.map { ($0.from.seconds + $0.until.seconds) / 2 }
+      ?? 0
+  }
+
+  init(_ run: Run, _ series: RunSeries) {
+    (self.run, self.series) = (run, series)
     let count = run.topology.count
     let stretch: Double = count <= 4 ? 1 : 0.5 + Double(count) / 5
     // The zones of a region are neighbours on the ring.
@@ -96,22 +80,14 @@ struct RegionMap {
     run.primaryPeriods(until: series.scenario.duration).filter { $0.from.seconds < end }
   }
 
-  /// The times at which a fault, a primary or a home changes.
-  private var changes: [Double] {
-    conditions.flatMap(\.spans).flatMap { [$0.from, $0.until] }
-      + primaries.flatMap { [$0.from.seconds, $0.until.seconds] }
-      + series.homeMoves.flatMap { [$0.from.seconds, $0.until.seconds] }
-  }
-
   private var figure: Markup {
     """
-    <figure><figcaption><strong>\(run.designName)</strong></figcaption>
-    \(drawing(role: "img"))<div class="differing">\(snapshots)</div></figure>
-
+    <figure class="board">\(drawing(role: "img"))\
+    <figcaption>The regions of \(run.designName) at the slider's time.</figcaption></figure>
     """
   }
 
-  private var playground: Markup {
+  private var editableFigure: Markup {
     let names = run.topology.regions
     let links = pairs.map { from, to -> Markup in
       let (start, end) = (centres[from], centres[to])
@@ -163,29 +139,6 @@ struct RegionMap {
       \(centres.indices.map(node))\(regions)</svg>
       <ul class="states">\(states)\(moves)</ul>
       """
-  }
-
-  /// Returns an element for each snapshot, which is shown until the next one.
-  private var snapshots: [Markup] {
-    let samples = series.data?.samples ?? []
-    // The final state gets the last moment of the slider.
-    let starts = samples.map { min($0.seconds, end * 0.999) } + [end]
-    return samples.enumerated().map { index, sample in
-      let isFinal = index == samples.count - 1
-      let time = isFinal ? "In the end" : "At \(timeText(sample.seconds))"
-      let count =
-        sample.differingRows == 0
-        ? "agree on every row" : "differ on \(Phrase.count(sample.differingRows, "row"))"
-      return
-        "<div\(during([(starts[index], starts[index + 1])]))><p>\(time), the regions \(count).</p>\(differingRows(sample))</div>"
-    }
-  }
-
-  /// A few rows on which the regions differ.
-  private func differingRows(_ sample: DataSeries.Sample) -> Markup {
-    .table(
-      ["row"] + sample.regions.map(run.topology.name),
-      text: sample.examples.map { [$0[0].cut(to: 24)] + $0.dropFirst().map { $0.cut(to: 60) } })
   }
 
   /// Returns the attributes that show an element only in some periods. A period that reaches the end of the load stays open.

@@ -12,10 +12,16 @@ import Simulation
 /// The figures of the runs of one seed.
 package struct RunFigures {
   static let assets: [String] =
+    chartAssets + DesignView.assets + ["run-page.css", "run-page.js"]
+  static let chartAssets: [String] =
     TimelineChart.assets + RegionMap.assets + RunCharts.assets + OperationsChart.assets
 
   private let series: [RunSeries]
   private let messages: [RunMessages?]
+  /// For each run, the data of the view that the playground has too.
+  private var views: [JSON] = []
+
+  var hasViews: Bool { !views.isEmpty }
 
   /// - Parameters:
   ///   - series: For each run, its time series. Without them the page has no map and no charts over time.
@@ -27,10 +33,12 @@ package struct RunFigures {
 
   /// Repeats each run to compute its time series, so that runs without a page do not have to retain their recordings.
   package static func series(of runs: [(run: Run, scenario: Scenario)]) throws -> [RunSeries] {
-    let steps = runs.map { run, scenario in
-      TimeGrid.step(for: scenario.duration, operations: run.history.count)
-    }
-    return try runs.map { try repeating($0, $1, step: steps.max() ?? .seconds(1)).series }
+    try runs.map { try repeating($0, $1, step: step(for: runs)).series }
+  }
+
+  /// The designs share one time grid.
+  static func step(for runs: [(run: Run, scenario: Scenario)]) -> Duration {
+    runs.map { TimeGrid.step(for: $1.duration, operations: $0.history.count) }.max() ?? .seconds(1)
   }
 
   /// Repeats one run. Its data has samples at `moments`, and at those of its verdicts.
@@ -60,37 +68,34 @@ package struct RunFigures {
       self.init()
       return
     }
+    let scorecard: ScoreTable = ScoreTable(runs.map(\.run))
+    let views: [DesignView] = try runs.map {
+      try DesignView($0.run, $0.scenario, in: scorecard, step: Self.step(for: runs))
+    }
     self.init(
-      series: try Self.series(of: runs),
+      series: views.map(\.series),
       messages: try runs.map { try RunMessages(of: $1, $0, around: Self.rowsDrawn($0)) })
+    self.views = views.map { .object($0.fields(in: nil)) }
   }
 
   private func paired(_ runs: [Run]) -> [(run: Run, series: RunSeries)] {
     zip(runs, series).map { (run: $0, series: $1) }
   }
 
-  /// The sections that follow the scorecard, and are not folded.
-  func opening(_ runs: [Run], _ scorecard: ScoreTable) -> [Document.Section] {
-    let designs = paired(runs)
-    let broken = scorecard.designs.flatMap(\.rules).filter {
-      $0.role <= .workload && $0.brokenRuns > 0
-    }
-    return Document.Section.figures([
-      "Your SQL": ScenarioSQL(series.map(\.scenario)).markup,
-      "Broken rules over time": DataCharts(designs).charts(ofBroken: broken),
-      "Timeline": TimelineChart(designs)?.figure ?? "", "Regions": RegionMap.withSlider(designs),
-    ])
+  /// The view of one design, which Assets/run-page.js fills. A click on a row of the scorecard chooses another design.
+  func opening(featured: Int) -> [Document.Section] {
+    guard hasViews else { return [] }
+    let view: Markup =
+      "<div id=\"view\" data-featured=\"\(featured)\" data-views=\"\(JSON.array(views).line)\"></div>"
+    return [Document.Section("", .main, [.html(view)])]
   }
 
   /// The folded sections.
   func details(_ runs: [Run]) -> [Document.Section] {
-    let tables = RunTables(runs: runs)
     let all: KeyValuePairs<String, Markup> = [
-      "Requirements": tables.requirements,
+      "Your SQL": ScenarioSQL(series.map(\.scenario)).markup,
       "Data in each region over time": DataCharts(paired(runs)).markup,
       "Metrics over time": RunCharts(paired(runs))?.markup ?? "",
-      "Latency and availability": tables.percentiles + tables.phases + tables.locations,
-      "Cost": tables.costs,
     ]
     return all.map { Document.Section($0, .detail, [.html($1)]) }
   }
@@ -114,18 +119,8 @@ package struct RunFigures {
 
   /// The end of one design's section.
   func details(of run: Run, index: Int) -> Markup {
-    [
-      SQLReport(run).markup, OperationsChart(run).figure,
-      drawings(run, index < messages.count ? messages[index] : nil).joined(),
-      .details("All metrics", RunTables.metrics(of: run)),
-      .details("Routing, runbook and capacity", operations(run)),
-    ].joined()
-  }
-
-  private func operations(_ run: Run) -> Markup {
-    let lines = TrafficReport.lines(run) + RunbookReport.lines(run) + CapacityReport.lines(run)
-    return lines.allSatisfy(\.isEmpty)
-      ? "" : "<pre class=\"wrapped\">\(lines.joined(separator: "\n"))</pre>"
+    OperationsChart(run).figure
+      + drawings(run, index < messages.count ? messages[index] : nil).joined()
   }
 
   private static func counterexamples(_ run: Run) -> [Counterexample] {
@@ -135,18 +130,14 @@ package struct RunFigures {
 
   private func drawings(_ run: Run, _ messages: RunMessages?) -> [Markup] {
     Self.counterexamples(run).map { example in
-      var figures = example.figure
-      if example.anomaly.isSelfContained {
-        figures =
-          .list(example.anomaly.explanation.map { Markup(text: $0) })
-          + InterleavingTable(example.anomaly.interleaving).markup
-      }
+      // The chapter has the sentences of a counterexample in SQL.
+      var figures: Markup = example.anomaly.isSelfContained ? "" : example.figure
       if let messages {
         figures += .drawing(
           SpaceTimeDiagram(run, messages, of: example.rows).markup,
           caption: "The messages behind these operations. Time runs downwards and is not to scale.")
       }
-      return .details("Counterexample for \(example.title)", figures)
+      return .details("Drawings of \(example.title)", figures)
     }
   }
 }

@@ -4,7 +4,7 @@ enum RunFolderPage {
   static func text(_ scorecards: [ScoreTable]) -> String {
     Page(
       title: "Runs",
-      opening: "<div id=\"scorecards\">\(scorecards.map { $0.markup(isTitled: true) })</div>",
+      opening: "<div id=\"scorecards\">\(scorecards.map(\.titledMarkup))</div>",
       lead: "",
       body: """
         <h2>All runs</h2><p id="status" role="status">Loading runs…</p>

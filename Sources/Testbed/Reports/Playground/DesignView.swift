@@ -1,5 +1,4 @@
-// Everything that the playground shows of one design: its map, its timeline, its rules and its
-// rows.
+// Everything that the playground and a run's page show of one design: its map, its timeline, its rules and its rows.
 
 import Experiments
 import Analysis
@@ -12,38 +11,43 @@ import Support
 
 /// The data of Assets/play-view.js.
 struct DesignView {
+  static let assets: [String] = [
+    "view.css", "play-elements.js", "play-rules.js", "play-rows.js", "play-messages.js",
+    "play-view.js",
+  ]
   private static let backlogSteps: Int = 600
 
   private let run: Run
   private let scenario: Scenario
   private let recording: Recording
-  private let series: RunSeries
+  let series: RunSeries
   private let lanes: [RuleLane]
 
   /// - Parameter scorecard: That of all designs. Each of its rules gets a lane.
-  init(_ run: Run, _ scenario: Scenario, in scorecard: ScoreTable) throws {
+  init(_ run: Run, _ scenario: Scenario, in scorecard: ScoreTable, step: Duration) throws {
     self.run = run
     self.scenario = scenario
     lanes = try RuleLane.all(of: run, scenario, in: scorecard)
     (recording, series) = try RunFigures.repeating(
-      run, scenario, step: TimeGrid.step(for: scenario.duration, operations: run.history.count),
+      run, scenario, step: step,
       moments: lanes.flatMap(\.moments), keepsRows: true)
   }
 
-  func fields(in text: ScenarioText) -> [(String, JSON)] {
+  /// - Parameter text: The scenario in which the view can edit faults. Nil for a page without an editor.
+  func fields(in text: ScenarioText?) -> [(String, JSON)] {
     let designs: [(run: Run, series: RunSeries)] = [(run, series)]
     var timeline: TimelineChart? = TimelineChart(designs)
     timeline?.showsFaults = false
     let courses: [RuleLane.Course] = lanes.map { $0.course(in: series.data) }
-    let path: ScenarioText.Path = text.path(ofSection: "faults", in: scenario.variant)
-    let entries: [Setting] = text.root[path: path]?.elements ?? []
+    let path: ScenarioText.Path = text?.path(ofSection: "faults", in: scenario.variant) ?? []
+    let entries: [Setting] = text?.root[path: path]?.elements ?? []
     let backlog: [[Int]] = ReplicationBacklog.series(
       recording, of: scenario, steps: Self.backlogSteps)
     return [
       ("name", .string(PlaygroundUpdate.name(of: scenario))),
       ("seconds", .number(scenario.duration.seconds)),
       ("regions", .strings(scenario.topology.regions)),
-      ("map", .string(RegionMap.withSlider(designs, isPlayground: true).text)),
+      ("map", .string(RegionMap(run, series).withSlider(isEditable: text != nil).text)),
       ("timeline", .string(timeline?.figure.text ?? "")),
       ("charts", .string(charts(courses).text)), ("summary", .string(summary.text)),
       ("rules", .array(zip(lanes, courses).map { $0.json($1) })),

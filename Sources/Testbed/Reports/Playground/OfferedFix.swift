@@ -29,7 +29,7 @@ package struct OfferedFix {
     title = Self.title(of: remedy)
     let isSameApplication: Bool = !remedy.needsHomes && !remedy.needsRetries && remedy.repair == nil
     summary =
-      ([remedy.effect] + remedy.removalNotes + remedy.demands
+      ([remedy.effect] + remedy.removalNotes + remedy.demands + [remedy.ifLocal].compactMap(\.self)
       + (isSameApplication ? ["The application stays as it is."] : []))
       .joined(separator: " ")
     do {

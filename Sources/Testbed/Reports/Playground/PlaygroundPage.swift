@@ -4,9 +4,8 @@ import ScenarioFile
 
 package enum PlaygroundPage {
   private static let assets: [String] = [
-    "play.css", "play-elements.js", "play-colours.js", "play-editor.js", "play-diff.js",
-    "play-server.js", "play-files.js", "play-faults.js", "play-rules.js", "play-rows.js",
-    "play-messages.js", "play-view.js", "play-fixes.js", "play.js",
+    "play.css", "play-colours.js", "play-editor.js", "play-diff.js", "play-server.js",
+    "play-files.js", "play-faults.js", "play-fixes.js", "play.js",
   ]
 
   /// - Parameters:
@@ -55,7 +54,8 @@ package enum PlaygroundPage {
       </form></dialog>
       """
     return Page(
-      title: "Splitbrain playground", lead: "", body: body, assets: RunFigures.assets + assets
+      title: "Splitbrain playground", lead: "", body: body,
+      assets: RunFigures.chartAssets + DesignView.assets + assets
     ).text
   }
 }

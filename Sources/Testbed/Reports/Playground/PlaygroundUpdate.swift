@@ -64,13 +64,8 @@ package enum PlaygroundUpdate {
     scenario.variant ?? type(of: scenario.strategy.strategy).name
   }
 
-  /// The first design that broke one of the user's rules, or else the first with another ✗.
-  package static func firstHarmed(among runs: [Run]) -> Int {
-    let scorecard: ScoreTable = ScoreTable(runs)
-    let harms: [[Harm]] = scorecard.designs.map(scorecard.harms)
-    return harms.firstIndex { $0.contains { $0.kind == .brokenRule } }
-      ?? harms.firstIndex { $0.contains { $0.kind.severity == .violated } } ?? 0
-  }
+  /// The position of the design that the page opens with.
+  package static func featuredDesign(among runs: [Run]) -> Int { ScoreTable(runs).featuredDesign }
 
   /// - Parameters:
   ///   - runs: Those that have finished.
@@ -89,8 +84,9 @@ package enum PlaygroundUpdate {
         """
     }
     func problems(isViolated: Bool) -> [String] {
-      runs.filter { ($0.verdict == .violated) == isViolated }.compactMap { run in
-        run.failureBesidesScorecard.map { "\(run.designName): \($0)." }
+      runs.filter { ($0.verdict == .violated) == isViolated }.flatMap { run in
+        DesignScore(run).unmetLimits.map(\.sentence)
+          + run.obstacles.map { "\(run.designName): \($0)" }
       }
     }
     let doubts: [Markup] = problems(isViolated: false).map { Document.Cell($0, .unknown).lead }
@@ -98,7 +94,9 @@ package enum PlaygroundUpdate {
       "scorecard",
       [
         ("table", .string(scorecard.table.text)), ("setting", .string(scorecard.setting)),
-        ("findings", .string((scorecard.findings + scripts.joined() + doubts.joined()).text)),
+        (
+          "findings", .string((scorecard.sentencesMarkup + scripts.joined() + doubts.joined()).text)
+        ),
         ("finished", .count(runs.count)), ("failures", .strings(problems(isViolated: true))),
       ])
   }
@@ -107,7 +105,9 @@ package enum PlaygroundUpdate {
   package static func view(
     of run: Run, _ scenario: Scenario, among runs: [Run], in text: ScenarioText
   ) throws -> JSON {
-    update("view", try DesignView(run, scenario, in: ScoreTable(runs)).fields(in: text))
+    let step: Duration = RunFigures.step(for: [(run, scenario)])
+    let view = try DesignView(run, scenario, in: ScoreTable(runs), step: step)
+    return update("view", view.fields(in: text))
   }
 
   /// Repeats a run for its messages.

@@ -75,7 +75,7 @@ struct RuleLane {
     if let loss = harms.first(where: { $0.kind == .lostWrites }) {
       lanes.append(
         RuleLane(
-          scorecard.writes.title, design.writesCell, loss.sentence, run,
+          ScoreTable.writesTitle, design.writesCell, loss.sentence, run,
           check: Guarantee.noLostWrites.rawValue, invariant: nil))
     }
     return lanes

@@ -50,10 +50,6 @@ package enum ReplayLine {
     joined([tool] + words)
   }
 
-  /// What else to type for a run that broke what it should have kept.
-  static let further =
-    "Replace `run` with `shrink` to minimize the run."
-
   /// Arguments as they are typed into a shell.
   static func joined(_ words: [String]) -> String {
     arguments(words).map(Escape.shell).joined(separator: " ")

@@ -1,4 +1,4 @@
-// The section of a run's report on one design: its events, its transactions and its counterexamples.
+// The sections of a run's report on one design: its counterexamples, its events and its checks.
 
 import Analysis
 import Checking
@@ -9,134 +9,164 @@ import Simulation
 import Support
 
 struct DesignChapter {
-  var showsTimeline: Bool = true
-  /// Whether a violation that fails no check gets its counterexample too.
-  var showsExample: Bool = true
-  /// Whether the title names the design's harm again, as a page needs for a folded section.
-  var repeatsHarm: Bool = false
-  private let run: Run
-  private let width: Int
-
-  init(_ run: Run, width: Int) {
-    self.run = run
-    self.width = width
+  /// The operations that show a violation.
+  private struct Example {
+    let check: Check
+    let anomaly: Anomaly
   }
 
-  func section(_ prominence: Document.Prominence, _ figures: Markup) -> Document.Section {
-    var blocks: [Document.Block] =
-      run.preset.map { [.paragraph($0.line)] + $0.preset.notes.map(Document.Block.note) } ?? []
-    if showsTimeline { blocks.append(timeline) }
-    blocks.append(
-      .list(
-        (SQLReport(run).lines(listsAll: false) + run.requirementLines).map {
-          String($0.trimmingPrefix("  "))
-        }))
-    blocks.append(.paragraph(overload))
-    let wrong = run.checks.filter { $0.basis != .observed && $0.outcome != .holds }
-    // A conflict has a section of its own, with its script.
-    blocks += wrong.filter { !$0.isConflict }.flatMap(failure)
-    if wrong.allSatisfy({ $0.verdict.anomalies.isEmpty }) { blocks += violations }
-    let unfinished =
-      run.unfinished.isEmpty ? [] : ["Did not quiesce: " + run.unfinished.joined(separator: "; ")]
-    blocks += ([run.expectedSummary ?? ""] + unfinished).map(Document.Block.paragraph)
-    // The terminal gets a node's last input and its stack trace on stderr.
-    for lines in run.complaints.map({ $0.split(separator: "\n") }) {
-      blocks.append(.paragraph(String(lines[0])))
-      let rest: String = Escape.terminal(
-        lines.dropFirst().joined(separator: "\n"), keepsLines: true)
-      if !rest.isEmpty { blocks.append(.html("<pre>\(rest)</pre>")) }
+  private let run: Run
+  private let width: Int
+  private let harms: [Harm]
+
+  init(_ run: Run, in scorecard: ScoreTable, width: Int) {
+    (self.run, self.width) = (run, width)
+    harms = scorecard.harms(of: DesignScore(run))
+  }
+
+  /// The violations with a counterexample. Failures come first, and then the user's own rules.
+  private var examples: [Example] {
+    let failed: [Check] = run.checks.filter { $0.basis != .observed && $0.outcome == .violated }
+    return (failed + run.violatedGuarantees).distinct(by: \.name).compactMap { check in
+      guard check.subject == .guarantee, !check.isConflict,
+        let anomaly = check.verdict.anomalies.first
+      else { return nil }
+      return Example(check: check, anomaly: anomaly)
     }
-    if blocks.allSatisfy(\.isEmpty), wrong.isEmpty { blocks = [.paragraph("No check failed.")] }
-    let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
-    let outcome = DesignScore(run)
-    let isStated: Bool =
-      !outcome.harms.isEmpty && outcome.requirementsVerdict == .holds
-      && run.failureBesidesScorecard == nil
-    let title =
-      "\(run.designName)\(strategy)" + (isStated && !repeatsHarm ? "" : ": \(outcome.outcomeText)")
-    return Document.Section(title, prominence, blocks + [.html(figures)])
+  }
+
+  private var worstHarm: Harm? { harms.first { $0.kind == harms.worst } }
+
+  /// The harm that a counterexample shows. Lost writes have their timeline instead.
+  private func harm(shownBy example: Example) -> Harm? {
+    let isOfUpdates: Bool =
+      example.check.name == Guarantee.noLostUpdates.rawValue
+      && [.lostUpdates, .discardedWrites].contains(harms.worst)
+    return harms.first { $0.rule == example.check.name } ?? (isOfUpdates ? worstHarm : nil)
+  }
+
+  /// The counterexample of the summary. A violation of a model that no rule names is a detail.
+  private var featured: Example? {
+    examples.first { harm(shownBy: $0) != nil || $0.check.outcome == .violated }
+  }
+
+  // MARK: The summary
+
+  /// Says how the design's worst harm came about.
+  ///
+  /// - Parameter isOnlyDesign: Whether its events follow even a counterexample.
+  func story(_ prominence: Document.Prominence, isOnlyDesign: Bool) -> [Document.Section] {
+    let worst: Harm? = worstHarm
+    let account: [Document.Block]
+    if let featured {
+      let sentence: String? = harm(shownBy: featured)?.sentence
+      let title: String = sentence ?? "\(run.designName) broke \"\(featured.check.name)\"."
+      account = [.group(title, explanation(of: featured, omitsConclusion: sentence != nil))]
+    } else if let conflict = run.conflicts.first {
+      account = [script(of: conflict)]
+    } else {
+      account = worst.map { [.paragraph($0.sentence)] } ?? []
+    }
+    let showsEvents: Bool = isOnlyDesign || featured == nil && run.conflicts.isEmpty && worst != nil
+    let statements: [Document.Block] = featured.map { [interleaving(of: $0)] } ?? []
+    return [
+      Document.Section("", prominence, [.gap] + account).ranked(RunReport.Rank.counterexample),
+      Document.Section("", showsEvents ? prominence : .detail, statements + [timeline])
+        .ranked(RunReport.Rank.events),
+      Document.Section(
+        "", showsEvents && featured == nil ? prominence : .detail, [.group("", calls)]
+      )
+      .ranked(RunReport.Rank.events),
+    ]
+  }
+
+  private func script(of conflict: ReplayedConflict) -> Document.Block {
+    .group(
+      "\(run.designName): this run missed it, but \(ConflictReport.sentence(conflict))",
+      [.code(ConflictReport.script(of: conflict, width: width - 4))])
+  }
+
+  /// - Parameter omitsConclusion: Whether the sentence above already has the counterexample's last one.
+  private func explanation(of example: Example, omitsConclusion: Bool) -> [Document.Block] {
+    let isRepeated: Bool =
+      omitsConclusion && example.anomaly.isSelfContained && example.check.role <= .schema
+    let sentences: [String] = example.anomaly.explanation
+    return [.statements(isRepeated && sentences.count > 1 ? sentences.dropLast() : sentences)]
+  }
+
+  private func interleaving(of example: Example) -> Document.Block {
+    let table = InterleavingTable(example.anomaly.interleaving)
+    return .figure(table.lines(width: width, indent: 2), table.markup)
   }
 
   private var timeline: Document.Block {
     let timeline = Timeline(run)
-    let events = timeline.events.map { event -> Markup in
+    let isEventful: Bool = timeline.events.contains { $0.isFault || $0.at > .zero }
+    guard isEventful else { return .list([]) }
+    let items = timeline.events.map { event -> Markup in
       "<li><span class=\"time\">\(timeline.time(of: event))</span> \(event.text)</li>\n"
     }
-    func list(_ items: ArraySlice<Markup>) -> Markup {
-      items.isEmpty ? "" : "<ol class=\"events\">\(items.joined())</ol>"
+    let lines: [String] = timeline.lines().flatMap {
+      TextTable.wrapped($0, width: width, indent: 11)
     }
-    let rest = events.dropFirst(12)
-    return .figure(
-      timeline.lines().flatMap { TextTable.wrapped($0, width: width, indent: 11) },
-      list(events.prefix(12)) + .details(Phrase.count(rest.count, "more event"), list(rest)))
+    return .figure(lines, "<ol class=\"events\">\(items)</ol>")
   }
 
-  /// The cause of lost service that no fault explains. The scorecard has its amount.
-  private var overload: String {
-    guard Measures.isOverloaded(run.measures.requests.unservedShare) else { return "" }
-    let cause: String =
-      run.measures.requests.isStrained
-      ? "Overloaded: requests found no free client or got no response."
-      : "Requests got no response without a fault, while the servers were idle."
-    let advice =
-      if run.measures["lock-waits"] ?? 0 > 0 {
-        "Statements waited for locks, which can be the cause."
-      } else if run.measures.requests.isStrained { "Add capacity, or lower the rate." } else {
-        "Check the strategy's options and workload.timeout."
-      }
-    return "\(cause) Latency excludes them. \(advice)"
+  /// What became of the calls, and which product ran them.
+  private var calls: [Document.Block] {
+    let preset: [Document.Block] =
+      run.preset.map { [.paragraph($0.line)] + $0.preset.notes.map(Document.Block.note) } ?? []
+    return [.list(SQLReport(run).summary)] + preset
   }
 
-  /// A check that failed or is inconclusive, with its counterexample.
-  private func failure(_ check: Check) -> [Document.Block] {
-    let wanted = check.expectation.isEmpty ? "" : " (expected \(check.expectation))"
-    let reason =
-      check.role == .invariant ? CheckRecord(check).reading.message : check.verdict.explanation
-    let anomaly = check.verdict.anomalies.first
-    if check.subject == .figure, let anomaly, anomaly.name == check.name,
-      anomaly.explanation.count == 1
-    {
-      return [.paragraph("✗ \(check.name): \(anomaly.explanation[0].oneLine)\(wanted)")]
-    }
-    let end = check.verdict.reading?.course == .healed ? ". It held in the end" : ""
-    // The last sentence of a self-contained counterexample is in the heading or the scorecard.
-    let example = explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
-    if check.role == .invariant, check.verdict.validity == .violated {
-      return example.allSatisfy(\.isEmpty)
-        ? []
-        : [
-          .paragraph(
-            "Counterexample to \(check.name)\(end.isEmpty ? "" : ", which held in the end"):")
-        ] + example
-    }
-    return [
-      .paragraph(
-        "\(check.outcome == .violated ? "✗" : "?") \(check.name): \(check.verdict.validity.rawValue)\(wanted): \(reason.oneLine)\(end)"
-      )
-    ] + example
-  }
+  // MARK: The details
 
-  /// One event often violates several guarantees, so at most one counterexample is shown.
-  private var violations: [Document.Block] {
-    let notable = run.violatedGuarantees.filter {
-      $0.role != .other || $0.name == Guarantee.noLostWrites.rawValue
+  /// - Parameter hasStory: Whether the report already has its `story`.
+  func details(hasStory: Bool, _ figures: Markup) -> Document.Section {
+    let shown: Example? = hasStory ? featured : nil
+    let others: [Document.Block] = examples.filter { $0.check.name != shown?.check.name }.map {
+      let count: Int = $0.check.verdict.anomalyCount
+      return .group(
+        "Counterexample to \($0.check.name): \($0.anomaly.name)"
+          + (count > 1 ? " (1 of \(grouped(count)))" : ""),
+        explanation(of: $0, omitsConclusion: false) + [interleaving(of: $0)])
     }
-    guard showsExample, let shown = notable.firstCounterexample else { return [] }
-    return [.paragraph("Counterexample to \(shown.name):")] + explanation(of: shown.anomaly)
-  }
-
-  /// A long explanation loses its middle.
-  private func explanation(of anomaly: Anomaly?, dropping last: Int = 0) -> [Document.Block] {
-    let lines = TextTable.ends(of: anomaly?.explanation.dropLast(last) ?? [], first: 5, last: 4) {
-      "... \($0) more lines (see --details)"
-    }
-    let table = InterleavingTable(anomaly?.interleaving ?? [])
-    return [
-      .figure(
-        lines.flatMap { TextTable.wrapped("      " + $0, width: width) },
-        .list(lines.map { Markup(text: $0) })),
-      .figure(table.lines(width: width, indent: 6), table.markup),
+    let conflicts: [Document.Block] = run.conflicts.dropFirst(hasStory && shown == nil ? 1 : 0)
+      .map(script)
+    // The terminal gets a node's last input and its stack trace on stderr.
+    let traces: [Document.Block] = run.complaints.map { $0.parts(separatedBy: "\n") }
+      .filter { $0.count > 1 }.map { .code($0.dropFirst().map { Escape.terminal($0) }) }
+    let parts: [[Document.Block]] = [
+      hasStory ? [] : [timeline] + calls, [.list(checks), .list(run.requirementLines)], others,
+      conflicts,
+      traces, SQLReport(run).details, RunFacts(run, width: width).blocks, [.html(figures)],
     ]
+    let strategy: String = run.designName == run.strategy ? "" : " (\(run.strategy))"
+    return Document.Section(
+      "\(run.designName)\(strategy): \(DesignScore(run).outcomeText)", .detail,
+      parts.flatMap(\.self))
+  }
+
+  /// A line for each check, with what it had to be.
+  private var checks: [String] {
+    let marks: [Validity: String] = [.holds: "✓", .violated: "✗", .unknown: "?"]
+    let lines: [String] = run.checks.map { check in
+      let validity: Validity = check.verdict.validity
+      let explanation: String = check.verdict.explanation.oneLine
+      return "\(marks[validity] ?? "") \(check.name): \(validity.rawValue)\(demand(on: check))"
+        + (explanation.isEmpty ? "" : ": \(explanation)")
+    }
+    return lines + [run.untestedPromises].compactMap(\.self)
+  }
+
+  private func demand(on check: Check) -> String {
+    switch check.basis {
+    case .promised: " (promised)"
+    case .observed: " (not promised)"
+    case .expected where check.expectation == check.verdict.validity.rawValue:
+      run.statedChecks.contains(check.name) ? ", as expected" : " (required)"
+    case .expected: " (expected \(check.expectation))"
+    }
   }
 }
 

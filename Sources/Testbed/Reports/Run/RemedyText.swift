@@ -7,40 +7,34 @@ import Simulation
 import Support
 
 extension Remedy {
-  /// The runs that get a row below the harmed design. A fix that the file has as a design gets none.
-  var rows: [(label: String, run: Run)] {
-    ([self] + alternatives).filter { $0.rules?.design == nil }.map {
-      ($0.label, $0.run)
-    }
-  }
-
-  private var label: String {
-    writingRegion != nil
-      ? "one writer" : needsHomes ? "homes" : replacedProduct != nil ? "other product" : "fix"
-  }
-
-  /// The arguments to add to the replay command of the harmed run, the diff of the SQL, and how the fix was tested.
-  func blocks(after harmed: Run) -> [Document.Block] {
-    ownBlocks(opening: "Fix", after: harmed)
-      + alternatives.flatMap { $0.ownBlocks(opening: "Or", after: harmed) }
-  }
-
-  private func ownBlocks(opening: String, after harmed: Run) -> [Document.Block] {
+  /// The arguments to add to the replay command of the harmed run, the diff of the SQL, and what the fix needs.
+  ///
+  /// - Parameter label: Such as "Fix 2".
+  func blocks(_ label: String, after harmed: Run) -> [Document.Block] {
     let means: String =
       writingRegion != nil
-      ? " with one writing region"
-      : needsHomes ? " with homes" : replacedProduct != nil ? " with another product" : ""
+      ? ", with one writing region"
+      : needsHomes ? ", with homes" : replacedProduct != nil ? ", with another product" : ""
     let hasSettings: Bool = changes.contains { $0.rewrite == nil }
     var blocks: [Document.Block] =
-      hasSettings ? [.paragraph(command(opening + means, after: harmed))] : []
+      hasSettings ? [.paragraph(command(label + means, after: harmed))] : []
     if let repair {
-      let subject: String = opening + (harmed.variant.map { " for \($0)" } ?? "")
       let advice: String = repair.isAdvice ? ", as tested advice" : ""
-      let label: String = (hasSettings ? "And in the SQL" : subject) + advice
-      blocks += [.paragraph("\(label): \(repair.summary)."), repair.diffBlock]
+      let subject: String = (hasSettings ? "  And in the SQL" : label) + advice
+      blocks += [.paragraph("\(subject): \(repair.summary)."), repair.diffBlock]
     }
-    let text: String = ((rules == nil ? [] : [effect]) + demands).joined(separator: " ")
-    return blocks + ([text] + caveats(after: harmed)).map(Document.Block.paragraph)
+    let needs: String = (demands + caveats(after: harmed)).joined(separator: " ")
+    return blocks + [.paragraph(needs.isEmpty ? "" : "  " + needs), .note(ifLocal ?? "")]
+  }
+
+  /// For a fix with homes, its price if no call has to travel.
+  var ifLocal: String? {
+    localRun.map { run in
+      let score: DesignScore = DesignScore(run)
+      let recovery: String = score.hasFaults ? ", and the RTO \(score.recoveryCell().text)" : ""
+      return
+        "If every call came from its home, the write p99 would be \(score.cell(.writeP99).text)\(recovery)."
+    }
   }
 
   /// What the fix needs of the application and of the product.
@@ -48,14 +42,8 @@ extension Remedy {
     let routing: String? =
       writingRegion.map { "The application must send those transactions to \($0)." }
       ?? (needsHomes ? "The application must send each call to the home of its key." : nil)
-    let ifLocal: String? = localRun.map { run in
-      let score: DesignScore = DesignScore(run)
-      let recovery: String = score.hasFaults ? ", and the RTO \(score.recoveryCell.text)" : ""
-      return
-        "If every call came from its home, the write p99 would be \(score.cell(.writeP99).text)\(recovery)."
-    }
     return [
-      routing, ifLocal,
+      routing,
       needsRetries
         ? "The application must retry a transaction after a serialization failure." : nil,
       replacedProduct.map { "This fix needs another product than \($0)." },
@@ -95,8 +83,11 @@ extension Remedy {
   }
 
   /// What the run with the fix showed.
-  var effect: String {
-    guard let rules else { return "With the fix no write was lost." }
+  var effect: String { "With the fix \(result)." }
+
+  /// The same as the end of a sentence.
+  var result: String {
+    guard let rules else { return "no write was lost" }
     let test: String =
       switch rules.evidence {
       case .search: ", and a search found no conflict"
@@ -104,31 +95,9 @@ extension Remedy {
       }
     guard let rest = DesignScore(run).harms.compactMap(\.rule).first else {
       let isSampled: Bool = run.checks.contains { $0.verdict.reading?.course == .sampled }
-      return
-        "With the fix every rule held\(isSampled ? " in the states that were checked" : "")\(test)."
+      return "every rule held\(isSampled ? " in the states that were checked" : "")\(test)"
     }
-    return "With the fix the invariants held\(test), but \"\(rest)\" is still broken."
-  }
-
-  /// The fixes of several designs. Those that one of the file's own designs fixes share a sentence.
-  static func blocks(for designs: [(run: Run, remedy: Remedy)]) -> [Document.Block] {
-    let named = designs.filter { $0.remedy.rules?.design != nil }
-    let groups = named.grouped {
-      [$0.remedy.rules?.design, $0.remedy.alternatives.first?.rules?.design]
-    }
-    let shared: [Document.Block] = groups.flatMap { group -> [Document.Block] in
-      let remedy: Remedy = group[0].remedy
-      let homes: String = remedy.alternatives.first?.rules?.design.map { ", or \"\($0)\"" } ?? ""
-      let names: String = Phrase.list(group.map(\.run.designName))
-      return [.paragraph("Fix for \(names): the design \"\(remedy.rules?.design ?? "")\"\(homes).")]
-        + group.flatMap { run, remedy in
-          remedy.alternatives.filter { $0.rules?.design == nil }.flatMap {
-            $0.ownBlocks(opening: "Or", after: run)
-          }
-        }
-    }
-    return shared
-      + designs.filter { $0.remedy.rules?.design == nil }.flatMap { $1.blocks(after: $0) }
+    return "your own rules held\(test), but \"\(rest)\" is still broken"
   }
 }
 

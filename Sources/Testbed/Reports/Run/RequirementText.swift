@@ -35,9 +35,9 @@ extension Run {
     let results = requirementResults
     guard !results.isEmpty else { return [] }
     let met = results.count { $0.verdict == .holds }
-    return ["  requirements: \(met) of \(results.count) met"] + results.map { "    \($0.line)" }
+    return ["requirements: \(met) of \(results.count) met"] + results.map { "  \($0.line)" }
       + evidence.flaws.filter { $0.kind == .saturates }.map {
-        "    but the real load \($0.text), which rules the design out"
+        "  but the real load \($0.text), which rules the design out"
       }
   }
 }

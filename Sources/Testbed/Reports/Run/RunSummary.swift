@@ -1,4 +1,4 @@
-// Compares a run with its promises and expectations, in words.
+// Sentences on one run that its row in the scorecard does not have.
 
 import Analysis
 import Checking
@@ -18,50 +18,55 @@ extension Run {
     return violated.sorted { rank($0) < rank($1) }
   }
 
-  /// The entries of `expect:` that were met. Nil if there are none.
-  var expectedSummary: String? {
-    let met = checks.filter { statedChecks.contains($0.name) && $0.outcome == .holds }.sorted {
-      $0.verdict.validity > $1.verdict.validity
-    }.map {
-      "\($0.name) \($0.subject == .guarantee ? $0.verdict.validity.rawValue : $0.expectation)"
+  /// Names the promises on which the workload says nothing. Nil if there are none.
+  var untestedPromises: String? {
+    Self.sentence(onUntested: unjudged.map(\.rawValue), by: workload)
+  }
+
+  static func sentence(onUntested names: [String], by workload: String) -> String? {
+    names.isEmpty ? nil : "not tested by the \(workload) workload: \(names.joined(separator: ", "))"
+  }
+
+  /// A sentence for each fact that limits the run's results, and that no cell of the scorecard shows.
+  var obstacles: [String] {
+    let differences: [String] = checks.filter(isUnexplainedByScorecard).map { check in
+      let explanation: String = check.verdict.explanation.oneLine.cut(to: 300)
+      if check.subject == .evidence { return "Inconclusive: \(explanation)." }
+      let wanted: String =
+        check.expectation.isEmpty ? "" : ", but expect: says \(check.expectation)"
+      let result: String =
+        check.verdict.validity == .holds ? "held" : "is \(check.verdict.validity.rawValue)"
+      return "\"\(check.name)\" \(result)\(wanted)\(explanation.isEmpty ? "" : ": \(explanation)")."
     }
-    return met.isEmpty ? nil : "As expected: " + Phrase.list(met, most: 2)
+    let restless: String? =
+      unfinished.isEmpty ? nil : "Did not quiesce: \(unfinished.joined(separator: "; "))."
+    let bugs: [String] = complaints.map { String($0.prefix { $0 != "\n" }) }
+    return differences + [overload, restless].compactMap(\.self) + bugs
   }
 
-  /// The reason why the run failed or is inconclusive; nil if it passed.
-  var failureSummary: String? { failureSummary(of: checks) }
-
-  /// The same without the broken rules, which the scorecard states, unless `expect:` names them.
-  var failureBesidesScorecard: String? {
-    let summary: String? = failureSummary(
-      of: checks.filter {
-        !($0.subject == .guarantee && $0.role <= .promised && $0.verdict.validity == .violated)
-          || statedChecks.contains($0.name)
-      })
-    return summary == "" ? nil : summary
+  /// Whether a check fails or leaves open the run, although it is no broken rule, unknown rule or missed limit.
+  private func isUnexplainedByScorecard(_ check: Check) -> Bool {
+    guard check.basis != .observed, check.outcome != .holds, check.subject != .figure else {
+      return false
+    }
+    guard check.subject == .guarantee else { return true }
+    let validity: Validity = check.verdict.validity
+    return validity == .holds || validity == .unknown && check.role > .workload
   }
 
-  private func failureSummary(of checks: [Check]) -> String? {
-    guard isBugFree else { return "Inconclusive: a bug invalidated this run" }
-    let verdict: Validity = outcomeOfChecks
-    guard verdict != .holds else { return nil }
-    let wrong = checks.filter { $0.outcome == verdict }
-    guard verdict == .violated else {
-      if let evidence = wrong.first(where: { $0.subject == .evidence }) {
-        return "Inconclusive: \(evidence.verdict.explanation)"
+  /// The cause of lost service that no fault explains. The scorecard has its amount.
+  private var overload: String? {
+    guard Measures.isOverloaded(measures.requests.unservedShare) else { return nil }
+    let cause: String =
+      measures.requests.isStrained
+      ? "Overloaded: requests found no free client or got no response."
+      : "Requests got no response without a fault, while the servers were idle."
+    let advice =
+      if measures["lock-waits"] ?? 0 > 0 {
+        "Statements waited for locks, which can be the cause."
+      } else if measures.requests.isStrained { "Add capacity, or lower the rate." } else {
+        "Check the options under strategy:, and workload.timeout."
       }
-      let names = Phrase.list(wrong.map(\.name))
-      return "Inconclusive: \(wrong.isEmpty ? "nothing was" : "\(names) could not be") checked"
-    }
-    let held = wrong.filter { $0.verdict.validity == .holds && $0.expectation == "violated" }
-      .map(\.name)
-    let failed = wrong.map(\.name).filter { !held.contains($0) }
-    let reasons = [
-      failed.isEmpty ? nil : "\(Phrase.list(failed)) failed",
-      held.isEmpty ? nil : "\(Phrase.list(held)) held, but the scenario expects a violation",
-    ]
-    let isStated = wrong.contains { statedChecks.contains($0.name) }
-    return (isStated ? "NOT as expected: " : "")
-      + reasons.compactMap { $0 }.joined(separator: ", and ")
+    return "\(cause) Latency excludes them. \(advice)"
   }
 }

@@ -1,4 +1,4 @@
-// The findings of a SQL run as text, JSON, CSV and HTML.
+// The findings of a SQL run as blocks of a report, JSON and CSV.
 
 import Analysis
 import Histories
@@ -7,9 +7,6 @@ import Simulation
 
 /// The transactions, stopped links and discarded changes of a run.
 package struct SQLReport {
-  /// With fewer transactions, only the details have the rate and the latency of each.
-  private static let fewestForTable: Int = 4
-
   private static let mostScriptedCalls: Int = 16
 
   private let isSimulated: Bool
@@ -87,31 +84,36 @@ package struct SQLReport {
     return rows.count > 1 && isSimulated ? [["", "committed", "p50", "p99"]] + rows : []
   }
 
-  /// - Parameter listsAll: Whether to list every discarded change, instead of naming their tables and conflicts.
-  func lines(listsAll: Bool) -> [String] {
-    var lines =
-      (isolation?.text.map { ["  " + $0] } ?? [])
-      + transactions.map { "  \($0.name): \(outcomes($0))" }
-    if listsAll || transactions.count >= Self.fewestForTable, !speeds.isEmpty {
-      lines += TextTable.lines(speeds, width: 74) { $2 }.map { "    " + $0 }
+  /// The isolation level, what became of the calls, and the state of the links.
+  var summary: [String] {
+    let calls: [String] = transactions.map { "\($0.name): \(outcomes($0))" }
+    let blocked: [String] = links.grouped(by: \.reason).map { alike in
+      "Blocked: \(Phrase.list(alike.map { "\($0.from) to \($0.to)" }, most: 6)). \(alike[0].reason)"
     }
-    lines += script.map { "  " + $0 }
-    lines += links.map(\.reason).distinct.map { reason in
-      let names = links.filter { $0.reason == reason }.map { "\($0.from) to \($0.to)" }
-      return "  Blocked: \(Phrase.list(names, most: listsAll ? .max : 2)). \(reason)"
+    let places: [String] = discarded.map { "\($0.table) (\($0.conflict.rawValue))" }.distinct
+    let conflicts: [String] =
+      places.isEmpty ? [] : ["Conflicts discarded changes in \(Phrase.list(places, most: 4))"]
+    let parts: [[String]] = [
+      blocked, schemaDifferences.map { "The schemas differ: \($0)" }, script, conflicts,
+      [isolation?.text].compactMap(\.self), calls,
+    ]
+    return parts.joined().map { Escape.terminal($0) }
+  }
+
+  /// A report lists this many discarded changes.
+  private static let mostListed: Int = 1_000
+
+  /// The rate and the latency of each transaction, and the discarded changes.
+  var details: [Document.Block] {
+    let changes: [String] = discarded.prefix(Self.mostListed).map {
+      Escape.terminal(
+        "\(fixed($0.at, 3)) s, \($0.region): \($0.row) \($0.discardedValues) of \($0.transaction) from "
+          + "\($0.origin). \($0.reason). Kept: \($0.keptValues)")
     }
-    lines += schemaDifferences.map { "  The schemas differ: \($0)" }
-    if listsAll, !discarded.isEmpty {
-      lines += ["", "  Discarded changes"]
-      lines += discarded.map {
-        "    \(fixed($0.at, 3)) s, \($0.region): \($0.row) \($0.discardedValues) of \($0.transaction) from "
-          + "\($0.origin). \($0.reason). Kept: \($0.keptValues)"
-      }
-    } else if !discarded.isEmpty {
-      let places = discarded.map { "\($0.table) (\($0.conflict.rawValue))" }.distinct
-      lines.append("  Conflicts discarded changes in \(Phrase.list(places, most: 4))")
-    }
-    return lines.map { Escape.terminal($0) }
+    let rest: String =
+      discarded.count > changes.count
+      ? "These are the first \(grouped(changes.count)). `run --out` writes all as CSV." : ""
+    return [.gap, .table(speeds), .group("Discarded changes", [.list(changes), .paragraph(rest)])]
   }
 
   private static let columns = [
@@ -186,33 +188,5 @@ package struct SQLReport {
         json("count") { $0.count }
       }
     }
-  }
-
-  /// A page lists this many discarded changes.
-  private static let mostListed = 1_000
-
-  var markup: Markup {
-    let rows = discarded.prefix(Self.mostListed).map {
-      [
-        fixed($0.at, 3), $0.region, $0.transaction, $0.row, $0.discardedValues, $0.keptValues,
-        $0.reason,
-      ]
-    }
-    let rest =
-      discarded.count > rows.count
-      ? "These are the first \(grouped(rows.count)). `run --out` writes all as CSV." : ""
-    return Markup.subsection(
-      "Transactions",
-      .table(["Transaction", "Committed", "p50", "p99"], text: Array(speeds.dropFirst())))
-      + Markup.subsection(
-        "Stopped links",
-        .table(
-          ["From", "To", "Transaction", "Row", "Reason"],
-          text: links.map { [$0.from, $0.to, $0.transaction, $0.row, $0.reason] }))
-      + .details(
-        "Discarded row changes (\(grouped(discarded.count)))",
-        .table(
-          ["Seconds", "Region", "Transaction", "Row", "Discarded", "Kept", "Reason"], text: rows)
-          + .paragraph(rest))
   }
 }

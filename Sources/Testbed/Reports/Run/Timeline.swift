@@ -184,7 +184,7 @@ struct Timeline {
     }
     guard let first = rows.first, let last = rows.last else { return [] }
     func event(_ row: Int, _ which: String) -> Event {
-      let place = history.regionName(of: row).map { " in \($0)" } ?? ""
+      let place = history.regionName(of: row).map { " to a client in \($0)" } ?? ""
       return Event(
         at: Instant(nanoseconds: history.returns[row]) - run.start,
         text: "\(which) is acknowledged\(place)")

@@ -1,4 +1,4 @@
-// Clients by place, and a failover as they lived it: its timeline, when they moved, and over time the
+// A failover as the clients saw it: its timeline, when they moved, and over time the
 // share of them that was sent to each region, as a picture of a few rows. The JSON has the whole series.
 
 import Analysis
@@ -12,27 +12,11 @@ enum TrafficReport {
   private static let mostEpisodes = 3
   private static let width = 60
 
-  /// Nothing where clients are simply beside their regions.
+  /// Empty if the scenario routes no traffic.
   static func lines(_ run: Run) -> [String] {
-    guard let traffic = run.measures.traffic else {
-      let names = run.measures.places.map(\.name)
-      return names == run.topology.regions ? [] : places(run) + [""]
-    }
-    return places(run) + [""] + traffic.episodes.prefix(mostEpisodes).flatMap(lines)
-      + [others(traffic), records(traffic)].flatMap { $0 } + picture(traffic) + [""]
-  }
-
-  private static func places(_ run: Run) -> [String] {
-    let width = run.measures.places.map(\.name.count).max() ?? 0
-    return run.measures.places.map { place in
-      let latency = place.latency.map {
-        "p50 \(milliseconds($0.service.p50))  p99 \(milliseconds($0.service.p99))"
-      }
-      return "  location      \(padded(place.name, width))  \(grouped(place.clients)) clients  "
-        + "\(percentText(place.availability)) available, downtime "
-        + "\(timeText(place.errorSeconds)) on average, \(timeText(place.worstErrorSeconds)) at worst  "
-        + (latency ?? "")
-    }
+    guard let traffic = run.measures.traffic else { return [] }
+    return traffic.episodes.prefix(mostEpisodes).flatMap(lines) + others(traffic) + records(traffic)
+      + picture(traffic) + [""]
   }
 
   private static func lines(_ episode: FailoverEpisode) -> [String] {

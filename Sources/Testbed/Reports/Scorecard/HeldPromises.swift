@@ -7,7 +7,7 @@ import Histories
 import Simulation
 
 extension ScoreTable {
-  /// Such as "Promises that held: converged for crdt; linearizable for raft." Nil if a design did not pass, or if no promise held.
+  /// Such as "Built-in rules that held: converged for crdt; linearizable for raft." Nil if a design did not pass, or if no promise held.
   var heldPromises: String? {
     let own: [DesignScore] = designs.filter { $0.fixLabel == nil }
     // A comparison of designs that did harm has more important things to say.
@@ -18,7 +18,7 @@ extension ScoreTable {
       let names: [String] = zip(own, lists).filter { $1 == list }.map(\.0.name)
       return names.count == own.count ? list : "\(list) for \(Phrase.list(names))"
     }
-    return parts.isEmpty ? nil : "Promises that held: \(parts.joined(separator: "; "))."
+    return parts.isEmpty ? nil : "Built-in rules that held: \(parts.joined(separator: "; "))."
   }
 }
 

@@ -1,4 +1,4 @@
-// The table of designs against the user's rules, with a sentence for each harm. It opens the report of every command that runs designs.
+// The table of designs against the user's rules. It opens the report of every command that runs designs.
 
 import Analysis
 import Checking
@@ -7,7 +7,7 @@ import Histories
 import ScenarioFile
 import Support
 
-/// The content of a scorecard. `ScoreTableFormats.swift` prints it.
+/// The columns of a scorecard. `ScoreTableFormats.swift` prints them, and `ScoreSentences.swift` has the sentences below them.
 struct ScoreTable {
   typealias Cell = Document.Cell
 
@@ -58,12 +58,49 @@ struct ScoreTable {
       separator: "; ")
   }
 
+  /// The position of the design whose harm a report explains. A failure comes before expected harm, and a broken rule
+  /// before other harm.
+  var featuredDesign: Int {
+    func order(_ index: Int) -> (Int, Int, Int) {
+      let design: DesignScore = designs[index]
+      let kinds: [Harm.Kind] = Harm.Kind.allCases
+      let harm: Int = harms(of: design).worst.flatMap(kinds.firstIndex) ?? kinds.count
+      let showsBreak: Bool = design.rules.contains { $0.role <= .workload && $0.brokenRuns > 0 }
+      return (design.checksVerdict == .violated ? 0 : 1, harm, showsBreak ? 0 : 1)
+    }
+    return designs.indices.min { order($0) < order($1) } ?? 0
+  }
+
   // MARK: Columns
 
-  var columns: [Column] { dataColumns + serviceColumns }
+  var columns: [Column] { dataColumns(.full) + serviceColumns(.full) + [throughput] }
+
+  private func column(_ title: String, _ cell: (DesignScore) -> Cell) -> Column {
+    Column(title: title, cells: designs.map(cell))
+  }
 
   /// What happened to the data.
-  var dataColumns: [Column] { ruleColumns + [promises, writes].compactMap(\.self) }
+  ///
+  /// - Parameters:
+  ///   - omitted: The rules without a column.
+  ///   - joined: The rules that share one column.
+  func dataColumns(_ form: CellForm, omitting omitted: [String] = [], joining joined: [String] = [])
+    -> [Column]
+  {
+    let names: [String] = ruleNames.filter { !omitted.contains($0) && !joined.contains($0) }
+    let own: [Column] = names.map { name in column(name) { $0.cell(rule: name, form) } }
+    let hasStaleReads: Bool = designs.contains { $0.median(.staleReads) != nil }
+    let others: [Column?] = [
+      joined.isEmpty
+        ? nil : column(omitted.isEmpty ? "rules" : "other rules") { $0.cell(rules: joined) },
+      promises,
+      column(form == .terse ? "lost writes" : Self.writesTitle) { $0.writesCell(form) },
+      hasStaleReads ? column("stale reads") { $0.cell(.staleReads, form) } : nil,
+    ]
+    return own + others.compactMap(\.self)
+  }
+
+  static let writesTitle: String = "acknowledged writes"
 
   /// The names of the rules that have a column. A guarantee that held has one only if the scenario has no invariants.
   var ruleNames: [String] {
@@ -93,134 +130,23 @@ struct ScoreTable {
     let cells = zip(designs, counts).map { design, count in
       count > 0 ? Cell("✗ \(count) broken", .violated) : design.cellWithoutFinding
     }
-    return Column(title: "own promises", cells: cells)
+    return Column(title: "built-in rules", cells: cells)
   }
 
-  var writes: Column { Column(title: "acknowledged writes", cells: designs.map(\.writesCell)) }
-
   /// What happened to the clients.
-  var serviceColumns: [Column] {
-    func column(_ title: String, _ cell: (DesignScore) -> Cell) -> Column {
-      Column(title: title, cells: designs.map(cell))
-    }
+  func serviceColumns(_ form: CellForm) -> [Column] {
     let hasRecovery: Bool = designs.contains { $0.hasFaults || $0.stranded.count > 0 }
     let hasOthers: Bool = designs.contains {
       $0.tied.count > 0 && $0.tied.count < $0.clientsBesideStranded.count
     }
-    return [column("available", \.availabilityCell), column("write p99") { $0.cell(.writeP99) }]
-      + (hasRecovery ? [column("RTO", \.recoveryCell)] : [])
-      + (hasOthers ? [column("RTO of others", \.otherRecoveryCell)] : [])
-      + [column("throughput") { $0.cell(.throughput) }]
+    let columns: [Column?] = [
+      column("available") { $0.availabilityCell(form) },
+      column("write p99") { $0.cell(.writeP99, form) },
+      hasRecovery ? column("RTO") { $0.recoveryCell(form) } : nil,
+      hasOthers ? column("RTO of others") { $0.otherRecoveryCell(form) } : nil,
+    ]
+    return columns.compactMap(\.self)
   }
 
-  // MARK: Sentences
-
-  func harms(of design: DesignScore) -> [Harm] { design.harms(roles: roles) }
-
-  /// A sentence for each harm and for each rule that could not be checked, or else one that says that there was no harm.
-  var sentences: [Cell] {
-    let names = ruleNames
-    let all =
-      designs.flatMap { design -> [Cell] in
-        let unknown = names.compactMap { design[rule: $0] }.filter {
-          $0.runs.keys.max() == .unknown
-        }
-        return harms(of: design).filter { $0.shared == nil && $0.kind != .lostService }
-          .map { Cell($0.sentence, $0.kind.severity) }
-          + unknown.map {
-            let runs = design.share($0.runs[.unknown] ?? 0)
-            return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
-          }
-      }.distinct(by: \.text) + sharedHarms + lostService
-    let isClear: Bool = designs.allSatisfy { $0.overallVerdict == .holds && $0.conclusiveRuns > 0 }
-    guard all.isEmpty, isClear, isComplete else { return all }
-    let facts = [
-      names.isEmpty ? nil : names.count == 1 ? "\"\(names[0])\" held" : "every rule held",
-      designs.allSatisfy { $0.unknownLosses.runs == 0 } ? "no acknowledged write was lost" : nil,
-    ].compactMap(\.self)
-    let detail = facts.isEmpty ? "" : ": " + facts.joined(separator: ", and ")
-    return designs.isEmpty ? [] : [Cell("No harm was found\(detail).", .holds)]
-  }
-
-  /// The names of some designs, or nil if they are all.
-  private func subject(_ applies: (DesignScore) -> Bool) -> String? {
-    designs.allSatisfy(applies) ? nil : Phrase.list(designs.filter(applies).map(\.name))
-  }
-
-  private var sharedHarms: [Cell] {
-    designs.flatMap(harms).filter { $0.shared != nil }.distinct(by: \.shared).map { harm in
-      let names: String? = subject { harms(of: $0).contains { $0.shared == harm.shared } }
-      return Cell((names.map { "\($0): " } ?? "") + (harm.shared ?? ""), harm.kind.severity)
-    }
-  }
-
-  /// A sentence for each group of designs that lost service alike.
-  private var lostService: [Cell] {
-    var groups: [(loss: LostService, designs: [DesignScore])] = []
-    for design in designs {
-      guard let loss = design.lostService else { continue }
-      let index: Int? = groups.firstIndex {
-        $0.designs[0].share($0.designs[0].runsWithLostService)
-          == design.share(design.runsWithLostService) && $0.loss.joined(with: loss) != nil
-      }
-      if let index, let both = groups[index].loss.joined(with: loss) {
-        groups[index] = (both, groups[index].designs + [design])
-      } else {
-        groups.append((loss, [design]))
-      }
-    }
-    return groups.map { loss, members in
-      let names: String? = members.count == designs.count ? nil : Phrase.list(members.map(\.name))
-      return Cell(members[0].sentence(on: loss, of: names), Harm.Kind.lostService.severity)
-    }
-  }
-
-  /// The assumptions that only the rows of fixes have.
-  var fixNotes: [String] {
-    let known: [String] = designs.filter { $0.fixLabel == nil }.flatMap(\.assumptions)
-    return designs.flatMap { design in
-      design.assumptions.filter { !known.contains($0) }.map { "\(design.name): \($0)" }
-    }
-  }
-
-  /// The remarks and assumptions. Each is there once, however many designs share it.
-  var notes: [String] {
-    func labelled(_ text: String, _ applies: (DesignScore) -> Bool) -> String {
-      subject(applies).map { "\($0): \(text)" } ?? text.prefix(1).uppercased() + text.dropFirst()
-    }
-    let remarks = designs.flatMap { $0.remarks + $0.recoveryRemarks }.distinct.map { text in
-      let applies = { (design: DesignScore) in
-        (design.remarks + design.recoveryRemarks).contains(text)
-      }
-      let isOfSeveral = designs.contains { applies($0) && $0.runs > 1 }
-      return labelled(isOfSeveral ? "in at least one run, \(text)" : text, applies)
-    }
-    let assumptions = designs.flatMap(\.assumptions).distinct.map { text in
-      labelled(text) { $0.assumptions.contains(text) }
-    }
-    let broken = designs.flatMap { $0.brokenAssumptions.keys.sorted() }.distinct.map { text in
-      let names = subject { $0.brokenAssumptions[text] != nil }.map { " of \($0)" } ?? ""
-      return "A broken assumption waives promises\(names): \(text)."
-    }
-    let isUnmeasured = { (design: DesignScore) in
-      design.hasFaults && design.stranded.count == 0 && design.median(.rto) == nil
-        && design.recoveryRemarks.isEmpty
-    }
-    let lacksRemarkOnWrites = { (design: DesignScore) in
-      design.hasUnknownWrites && !design.explainsUnknownWrites
-    }
-    let unknown = [
-      ("\(RunFindings.unknownWrites).", lacksRemarkOnWrites),
-      ("recovery was not measured.", isUnmeasured),
-    ].filter { designs.contains(where: $0.1) }.map(labelled)
-    // The sentence on a fix says how it was tested.
-    let hasHeld = designs.contains {
-      $0.fixLabel == nil
-        && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
-    }
-    let promises: [String] = [heldPromises].compactMap(\.self)
-    return promises + designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
-      + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
-      + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
-  }
+  var throughput: Column { column("throughput") { $0.cell(.throughput) } }
 }

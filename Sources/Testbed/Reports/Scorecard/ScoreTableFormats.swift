@@ -4,8 +4,8 @@ import Checking
 import Support
 
 extension ScoreTable {
-  /// The widest name of a design. A longer one takes more lines.
-  private static let nameWidth: Int = 26
+  /// The widest name of a design, and the same beside terse cells. A longer one takes more lines.
+  private static let nameWidth: (usual: Int, terse: Int) = (26, 16)
   /// The widest heading above narrower cells. A longer one takes more lines.
   private static let headingWidth: Int = 19
 
@@ -13,46 +13,79 @@ extension ScoreTable {
   private static let mostColumnsOnPage: Int = 9
 
   /// How far a table is narrowed to fit the terminal.
-  private enum Layout: CaseIterable {
+  private enum Layout {
     case wide
     /// A heading is only as wide as its cells, or as its longest word.
     case narrowHeadings
-    /// The worst value also stands below the median, instead of beside it.
+    /// The names of the designs are narrow too.
+    case narrowNames
+    /// The headings are narrow, and the worst value stands below the median.
     case stacked
   }
 
-  private var title: String { [scenario, setting].filter { !$0.isEmpty }.joined(separator: ": ") }
+  var title: String { [scenario, setting].filter { !$0.isEmpty }.joined(separator: ": ") }
 
-  /// The lines for a terminal.
+  /// The whole scorecard with all its sentences, as the library describes it.
   func lines(_ style: TextStyle) -> [String] {
     guard !designs.isEmpty else { return [] }
-    let width = style.width ?? 80
     func wrapped(_ text: String) -> [String] {
-      TextTable.broken(text.oneLine, width: width, indent: 2)
+      TextTable.broken(text.oneLine, width: style.width ?? 80, indent: 2)
     }
-    return wrapped(title).map(style.bold) + [""] + tables(style) + [""]
-      + sentences.flatMap { cell in wrapped(cell.text).map { style.painted($0, cell.verdict) } }
-      + notes.flatMap(wrapped)
+    return wrapped(title) + [""] + table(style) + [""]
+      + (sentences.map(\.text) + notes + footnotes).flatMap(wrapped)
   }
 
-  /// One table if it fits, and otherwise one for the data and one for the service.
-  func tables(_ style: TextStyle) -> [String] {
-    let width: Int = (style.terminalWidth ?? style.width ?? 80) - 2
-    func fitting(_ columns: [Column], _ layouts: [Layout]) -> [[Cell]]? {
-      layouts.lazy.map { rows(of: columns, $0, width: width) }.first {
-        TextTable.lines($0.map { $0.map(\.text) }).allSatisfy { $0.terminalWidth <= width }
+  /// One way to print the table.
+  private struct Form {
+    let columns: [Column]
+    let layout: Layout
+    /// The rules that held in every design, if they have a line below the table instead of a column each.
+    var omitted: [String] = []
+  }
+
+  /// Ever narrower forms of the table. The clients set the throughput, so that column goes first.
+  private var forms: [Form] {
+    let held: [String] = ruleNames.filter { name in
+      designs.allSatisfy { $0[rule: name]?.verdict == .holds }
+    }
+    let others: [String] = ruleNames.filter { !held.contains($0) }
+    func forms(_ cells: CellForm, omitted: [String] = [], joined: [String] = []) -> [Form] {
+      let columns: [Column] =
+        dataColumns(cells, omitting: omitted, joining: joined) + serviceColumns(cells)
+      return (cells == .terse ? [.narrowHeadings, .narrowNames] : [.narrowHeadings]).map {
+        Form(columns: columns, layout: $0, omitted: omitted)
       }
     }
-    // The sentences below the table have the number of all writes too.
-    let brief: [Column] =
-      dataColumns.dropLast()
-      + [Column(title: writes.title, cells: designs.map { $0.writesCell(hasTotal: false) })]
-      + serviceColumns
-    let tables: [[[Cell]]] =
-      (fitting(columns, [.wide, .narrowHeadings]) ?? fitting(brief, [.narrowHeadings])).map { [$0] }
-      ?? [dataColumns, serviceColumns].map {
-        fitting($0, Layout.allCases) ?? rows(of: $0, .wide, width: width)
+    let narrower: [[Form]] = [
+      forms(.full), forms(.brief), forms(.terse), forms(.brief, omitted: held),
+      forms(.terse, omitted: held), forms(.terse, omitted: held, joined: others),
+    ]
+    return [Layout.wide, .narrowHeadings].map { Form(columns: columns, layout: $0) }
+      + narrower.joined()
+  }
+
+  /// Returns one table that fits. With details, no cell is shortened, so the data and the service can have a table each.
+  func table(_ style: TextStyle) -> [String] {
+    guard !designs.isEmpty else { return [] }
+    let width: Int = (style.terminalWidth ?? style.width ?? 80) - 2
+    func fits(_ form: Form) -> Bool {
+      let texts: [[String]] = rows(of: form.columns, form.layout, width: width).map {
+        $0.map(\.text)
       }
+      return TextTable.lines(texts).allSatisfy { $0.terminalWidth <= width }
+    }
+    let candidates: [Form] = style.showsDetails ? Array(forms.prefix(2)) : forms
+    let chosen: [Form] =
+      candidates.first(where: fits).map { [$0] }
+      ?? [dataColumns(.full), serviceColumns(.full) + [throughput]].map { columns in
+        [Layout.wide, .narrowHeadings, .stacked].map { Form(columns: columns, layout: $0) }
+          .first(where: fits) ?? Form(columns: columns, layout: .wide)
+      }
+    let tables: [[[Cell]]] = chosen.map { rows(of: $0.columns, $0.layout, width: width) }
+    let names: [String] = chosen[0].omitted.map { "\"\($0)\"" }
+    let held: [String] =
+      names.isEmpty
+      ? [] : ["✓ in every design: \(Phrase.list(names, most: 2))".oneLine.cut(to: width)]
     let lines = Array(
       tables.map { rows in
         TextTable.lines(rows.map { $0.map(\.text) }, width: width) {
@@ -62,7 +95,7 @@ extension ScoreTable {
     // Many rules need several bands. A band whose headings are short has empty lines above them.
     return lines.indices.filter { !lines[$0].isEmpty || $0 > 0 && !lines[$0 - 1].isEmpty }.map {
       lines[$0].isEmpty ? "" : "  " + lines[$0]
-    }
+    } + held.map { "  " + $0 }
   }
 
   private func rows(of columns: [Column], _ layout: Layout, width: Int) -> [[Cell]] {
@@ -96,7 +129,7 @@ extension ScoreTable {
     for (index, design) in designs.enumerated() {
       let name: [String] = TextTable.broken(
         design.fixLabel.map { "+ \($0)" } ?? design.name.oneLine,
-        width: min(Self.nameWidth, width / 3),
+        width: min(layout == .narrowNames ? Self.nameWidth.terse : Self.nameWidth.usual, width / 3),
         indent: 2)
       let parts: [[Cell]] = [name.map { Cell($0) }] + cells.map { $0[index] }
       rows += (0..<(parts.map(\.count).max() ?? 1)).map { line in
@@ -115,43 +148,27 @@ extension ScoreTable {
     return [
       setting.isEmpty ? [] : [Escape.markdown(setting + ".")],
       Markdown.table([["design"] + columns.map(\.title)] + rows),
-      Markdown.list(sentences.map(\.text)),
-    ] + notes.map { [Escape.markdown($0)] }
+    ]
   }
 
-  /// - Parameter isTitled: Whether to name the scenario, for a page with several scorecards.
-  func markup(isTitled: Bool = false) -> Markup {
-    """
-    <div class="scorecard">\(Markup.paragraph(isTitled ? title : setting))<div class="data">\(table)</div>
-    \(findings)</div>
-
-    """
+  var markup: Markup {
+    "<div class=\"scorecard\"><p class=\"note\">\(setting)</p><div class=\"data\">\(table)</div></div>\n"
   }
 
-  /// The same with one headline. That is the first harm, or else the report's own conclusion.
-  func markup(concluding conclusion: Cell) -> Markup {
-    let harms: [Cell] = sentences.filter { $0.verdict == .violated }
-    let all: [Cell] = (harms + [conclusion] + sentences.filter { $0.verdict != .violated })
-      .filter { !$0.text.isEmpty }
-    let others: [Markup] = all.dropFirst().map {
-      "<p class=\"finding \($0.verdict?.rawValue ?? "")\">\($0.text)</p>"
-    }
-    return """
-      <div class="scorecard">\(Markup.paragraph(setting))<div class="data">\(table)</div>
-      <div class="findings">\(all.prefix(1).map(\.lead))\(others)</div>\(footnotes)</div>
-
-      """
+  /// The table with its scenario's name and its sentences, for a page with several scorecards.
+  var titledMarkup: Markup {
+    "<div class=\"scorecard\"><p>\(title)</p><div class=\"data\">\(table)</div>\(sentencesMarkup)</div>\n"
   }
 
   /// One table if it fits a page, and otherwise several with a part of the columns each.
   var table: Markup {
     let all: [Column] = columns
     guard all.count > Self.mostColumnsOnPage else { return table(of: all) }
-    let data: [Column] = dataColumns
+    let data: [Column] = dataColumns(.full)
     let bands: [[Column]] = stride(from: 0, to: data.count, by: Self.mostColumnsOnPage).map {
       Array(data.dropFirst($0).prefix(Self.mostColumnsOnPage))
     }
-    return (bands + [serviceColumns]).map(table(of:)).joined()
+    return (bands + [serviceColumns(.full) + [throughput]]).map(table(of:)).joined()
   }
 
   private func table(of columns: [Column]) -> Markup {
@@ -161,10 +178,11 @@ extension ScoreTable {
     return .table(["design"] + columns.map(\.title), rows: rows)
   }
 
-  /// The sentences and the notes.
-  var findings: Markup { "<div class=\"findings\">\(sentences.map(\.lead))</div>\(footnotes)" }
-
-  private var footnotes: [Markup] { notes.map { "<p class=\"note\">\($0)</p>" } }
+  /// All sentences and notes, for a page that is no document.
+  var sentencesMarkup: Markup {
+    let small: [Markup] = (notes + footnotes).map { "<p class=\"note\">\($0)</p>" }
+    return "<div class=\"findings\">\(sentences.map(\.lead))</div>\(small)"
+  }
 }
 
 extension Document.Cell {

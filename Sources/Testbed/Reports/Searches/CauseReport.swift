@@ -20,7 +20,10 @@ extension Cause {
     let paragraphs: [String] = sections.filter { !$0.isEmpty }.map {
       $0.joined(separator: "\n") + "\n\n"
     }
-    return PlainReport(paragraphs.joined(), replays: [replay])
+    return PlainReport(
+      paragraphs.joined(), replays: [replay],
+      Conclusion(
+        nil, because: "the run violates \(signature.check), and was repeated for its cause"))
   }
 
   /// The cells to colour in a terminal.

@@ -18,7 +18,9 @@ package struct ConflictReport {
 
   /// A longer script loses its middle.
   private static let mostLines: Int = 14
-  fileprivate static let mostStatements: Int = 12
+  fileprivate static let mostStatements: Int = 10
+  /// With more transactions, only the details have the table of their pairs.
+  private static let mostInTable: Int = 4
 
   package init(
     _ search: ConflictSearch, counters: CounterAdvice? = nil, file: String, words: [String]
@@ -29,65 +31,87 @@ package struct ConflictReport {
   }
 
   package func text(_ style: TextStyle) -> String {
-    let width = style.width ?? 80
-    func paragraph(_ text: String, _ verdict: Validity? = nil) -> [String] {
-      TextTable.broken(text.oneLine, width: width, indent: 2).map { style.painted($0, verdict) }
-    }
-    let count = search.conflicts.map(\.transactions).distinct.count
-    let none: String = search.verdict == .holds ? "no conflict found" : "unknown, with no conflict"
-    let found = count == 0 ? none : Phrase.count(count, "conflict")
-    let title =
-      "\(search.scenario.title): \(found) among \(Phrase.count(search.transactions.count, "transaction"))"
+    SearchReport(search.scenario.name, [design(style)]).document.text(style)
+  }
+
+  /// Its part of the report of `explore`.
+  package func design(_ style: TextStyle) -> SearchedDesign {
+    let width: Int = style.width ?? 80
+    let scenario: Scenario = search.scenario
+    let name: String = scenario.variant ?? scenario.name
     // Rules that one script breaks share it.
-    let examples = search.conflicts.map(\.script.flow).distinct.map { flow -> [String] in
-      let own = search.conflicts.filter { $0.script.flow == flow }
-      return own.flatMap { paragraph(Self.sentence($0.replayed), .violated) }
-        + (Self.script(of: own[0].replayed, width: width - 2)
-        + Self.order(in: own[0], style, width: width - 2)).map { "  " + $0 }
+    let groups: [[ConflictSearch.Conflict]] = search.conflicts.grouped(by: \.script.flow)
+    let examples: [Document.Block] = groups.map { own in
+      let sentences: String = own.map { Self.sentence($0.replayed) }.joined(separator: " ")
+      let order: [String] = Self.order(in: own[0], showsAll: style.showsDetails)
+      let script: Document.Block = .code(Self.script(of: own[0].replayed, width: width - 4))
+      return .group(
+        scenario.variant.map { "\($0): \(sentences)" } ?? sentences,
+        order.isEmpty ? [script] : [.statements(order)] + (style.showsDetails ? [script] : []))
     }
-    let parts: [[String]] =
-      [paragraph(title).map(style.bold), table(style, width: width)] + examples + [
-        closing(hint: " --format json has a replay command for each conflict.").flatMap {
-          paragraph($0)
-        }
-      ]
-      + (style.showsDetails
-        ? [conditions(width: width)] : [])
-    return parts.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+    var design = SearchedDesign(
+      name: name, verdict: search.verdict,
+      scope:
+        "a search for conflicts among \(Phrase.count(search.transactions.count, "transaction"))",
+      result: result, counterexamples: examples, replay: search.conflicts.first.flatMap(replay),
+      coverage: verdictSentences + functions.suffix(1))
+    design.table = search.transactions.count <= Self.mostInTable || style.showsDetails ? table : nil
+    design.advice = advice + (search.pairs.isEmpty ? [] : gaps)
+    design.details = [
+      .list(reach + Array(functions.dropLast())), .group("Conditions:", [.list(conditions)]),
+    ]
+    return design
+  }
+
+  private var result: Document.Cell {
+    guard search.verdict == .violated else {
+      return search.verdict == .holds
+        ? Document.Cell("✓ no conflict found", .holds) : Document.Cell("? unknown", .unknown)
+    }
+    let rules: [String] = search.conflicts.map(\.check).distinct
+    let subject: String = rules.count == 1 ? rules[0] : Phrase.count(rules.count, "rule")
+    let names: [String] = search.conflicts.flatMap(\.transactions).distinct
+    return Document.Cell(
+      "✗ \(subject), by \(Phrase.list(names, most: 3))".oneLine.cut(to: 52), .violated)
+  }
+
+  private func replay(of conflict: ConflictSearch.Conflict) -> String? {
+    file.isEmpty
+      ? nil
+      : ReplayLine.text(
+        file, words + ReplayLine.flags(conflict.overrides), seed: search.scenario.seed)
   }
 
   /// The sentences, without the table and the scripts.
   var markup: Markup {
     search.conflicts.map { Document.Cell(Self.sentence($0.replayed), .violated).lead }.joined()
-      + .paragraph(closing(hint: "").joined(separator: " "))
+      + .paragraph((advice + gaps + reach + functions + scope).joined(separator: " "))
   }
 
   static func sentence(_ conflict: ReplayedConflict) -> String {
     "\"\(conflict.rule)\" breaks \(conflict.condition): \(conflict.message.oneLine.cut(to: 300))."
   }
 
-  private func table(_ style: TextStyle, width: Int) -> [String] {
+  /// The rules that each pair of transactions breaks.
+  private var table: Document.Block {
     let names = search.transactions
     func brokenRules(_ first: String, _ second: String) -> [String] {
       search.pairs.filter { Set($0.transactions) == [first, second] }.map(\.check)
     }
-    let rows = names.map { row in
-      [row.oneLine.cut(to: 24)]
-        + names.map { column in
-          let checks = brokenRules(row, column)
-          let isIdle = search.gaps.contains { [row, column, nil].contains($0.transaction) }
-          return checks.isEmpty
-            ? (isIdle ? "?" : "none")
-            : "✗ " + (checks.count > 1 ? "\(checks.count) rules" : checks[0].oneLine.cut(to: 24))
-        }
+    func cell(_ row: String, _ column: String) -> Document.Cell {
+      let checks: [String] = brokenRules(row, column)
+      guard let first = checks.first else {
+        let isIdle: Bool = search.gaps.contains { [row, column, nil].contains($0.transaction) }
+        return Document.Cell(isIdle ? "?" : "none")
+      }
+      let text: String = checks.count > 1 ? "\(checks.count) rules" : first.oneLine.cut(to: 24)
+      return Document.Cell("✗ " + text, .violated).marked
     }
-    guard !rows.isEmpty else { return [] }
-    return TextTable.lines([[""] + rows.map { $0[0] }] + rows, width: width - 2) {
-      row, column, text in
-      let isConflict: Bool =
-        row > 0 && column > 0 && !brokenRules(names[row - 1], names[column - 1]).isEmpty
-      return style.painted(text, isConflict ? .violated : nil)
-    }.map { $0.isEmpty ? "" : "  " + $0 }
+    let titles: [String] = names.map { $0.oneLine.cut(to: 24) }
+    let rows: [[Document.Cell]] = zip(titles, names).map { title, row in
+      [Document.Cell(title)] + names.map { cell(row, $0) }
+    }
+    return .table(head: [""] + titles, rows: rows)
   }
 
   /// What the search reached, in sentences.
@@ -104,7 +128,7 @@ package struct ConflictReport {
       all.isEmpty
         ? nil
         : open.isEmpty
-          ? "The search reached \(whole), both ways."
+          ? "The search tried \(whole) in your SQL as true and as false."
           : "The search reached \(all.count - open.count) of \(Phrase.count(all.count, "condition")) both ways.",
       isSettled
         ? "For the rest, no call that the search tried had the other result."
@@ -123,12 +147,8 @@ package struct ConflictReport {
     return seen.isEmpty ? [] : seen + ["The search cannot see a branch of Swift that never ran."]
   }
 
-  private func conditions(width: Int) -> [String] {
-    let lines: [String] = search.coverage.conditions.flatMap {
-      TextTable.broken(
-        "  \($0.place) \($0.fate): \($0.text.cut(to: 200))".oneLine, width: width - 2, indent: 2)
-    }
-    return lines.isEmpty ? [] : ["Conditions:"] + lines.map { "  " + $0 }
+  private var conditions: [String] {
+    search.coverage.conditions.map { "\($0.place) \($0.fate): \($0.text.cut(to: 200))".oneLine }
   }
 
   /// The two largest scopes of a pass, as the end of a sentence. Nil for any other verdict.
@@ -150,31 +170,26 @@ package struct ConflictReport {
         "\(calls), \($0.overlap) at a time, with \(Phrase.count($0.values, "value")) for each key"
     }
     return
-      "in every schedule of \(texts.joined(separator: ", and of ")). That is not a proof for larger ones."
+      "in every schedule of \(texts.joined(separator: ", and of ")). Those schedules start from the initial data, and prove nothing for larger ones."
   }
 
   /// The statements of the calls that take turns, in the order in which they ran. The calls are numbered as in the script.
-  private static func order(in conflict: ConflictSearch.Conflict, _ style: TextStyle, width: Int)
-    -> [String]
-  {
-    let isLong: Bool = conflict.statements.count > mostStatements && !style.showsDetails
+  private static func order(in conflict: ConflictSearch.Conflict, showsAll: Bool) -> [String] {
     let all: [ConflictSearch.Statement] = conflict.statements.filter {
-      !isLong || $0.sql != "BEGIN"
+      showsAll || $0.sql != "BEGIN"
     }
     let resumed: [Int] = all.turns.map { all[$0].call }.grouped(by: \.self).filter { $0.count > 1 }
       .map { $0[0] }
     guard let first = all.firstIndex(where: { resumed.contains($0.call) }) else { return [] }
     let shown: [Int] =
-      style.showsDetails ? Array(first..<all.count) : all.mostTellingPositions(from: first)
-    let lines: [String] = shown.flatMap { index -> [String] in
+      showsAll ? Array(first..<all.count) : all.mostTellingPositions(from: first)
+    return shown.flatMap { index -> [String] in
       let result: String = all[index].result.map { " -> " + $0.cut(to: 120) } ?? ""
       let text: String =
-        "call \(all[index].call + 1): \(all[index].sql.cut(to: style.showsDetails ? 2_000 : 140))\(result)"
+        "call \(all[index].call + 1): \(all[index].sql.cut(to: showsAll ? 2_000 : 140))\(result)"
       let isBeforeGap: Bool = index + 1 < all.count && !shown.contains(index + 1)
-      return TextTable.broken(text.oneLine, width: width - 2, indent: 4)
-        + (isBeforeGap ? ["..."] : [])
+      return [text.oneLine] + (isBeforeGap ? ["..."] : [])
     }
-    return ["The statements ran in this order:"] + lines.map { "  " + $0 }
   }
 
   /// YAML that can replace the same keys of the scenario.
@@ -213,8 +228,8 @@ package struct ConflictReport {
     return others + ["script:"] + shown.joined()
   }
 
-  /// - Parameter hint: Follows the last sentence if there is a conflict.
-  private func closing(hint: String) -> [String] {
+  /// What to do about the conflicts, and about errors that only concurrency causes.
+  private var advice: [String] {
     let named: [String] = (counters?.search ?? search).toCoordinate
     let advice: [String?] = [
       counters.map { advice in
@@ -224,25 +239,20 @@ package struct ConflictReport {
         return
           "Counters remove \(effect)\(product): \(ReplayLine.joined(advice.changes.arguments))"
       },
-      sentence(
-        named,
-        "\(counters == nil ? "The" : "With those counters, the") conflicts involve \(Phrase.list(named))."
-      ),
-      search.pairs.isEmpty || hint.isEmpty
+      counters == nil
+        ? nil
+        : sentence(named, "With those counters, the conflicts involve \(Phrase.list(named))."),
+      search.pairs.isEmpty || file.isEmpty
         ? nil : "splitbrain run searches for a fix, and tests it.",
-      sentence(
-        search.undecided.isEmpty && !search.hasOnlyGoals ? search.free : [],
-        "No conflict was found for \(Phrase.list(search.free))."),
     ]
     let errors: [String] = search.errors.map {
       "A request fails \($0.condition): \($0.message.oneLine.cut(to: 160)). To forbid that, add expect: {no-errors: holds}."
     }
-    return advice.compactMap(\.self) + errors.prefix(1) + gaps + reach + functions
-      + scope(hint: hint)
+    return advice.compactMap(\.self) + errors.prefix(1)
   }
 
   /// Why a search without a conflict holds, or is unknown.
-  var verdictSentences: [String] { gaps + scope(hint: "") }
+  var verdictSentences: [String] { gaps + scope }
 
   private var gaps: [String] {
     search.gaps.map { gap in
@@ -251,7 +261,7 @@ package struct ConflictReport {
     }
   }
 
-  private func scope(hint: String) -> [String] {
+  private var scope: [String] {
     let sentences: [String?] = [
       sentence(
         search.goals, "Not searched: the initial data does not meet \(quoted(search.goals))."),
@@ -262,8 +272,7 @@ package struct ConflictReport {
       promise.map {
         "\(search.checks.count == 1 ? quoted(search.checks) + " holds" : "The rules \(quoted(search.checks)) hold") \($0)"
       }
-        ?? "This is a bounded search for \(search.checks.isEmpty ? "no rule" : quoted(search.checks)), and not a proof."
-        + (search.pairs.isEmpty ? "" : hint),
+        ?? "This is a bounded search for \(search.checks.isEmpty ? "no rule" : quoted(search.checks)), and not a proof.",
     ]
     return sentences.compactMap(\.self) + search.scenario.gaps.notes
   }

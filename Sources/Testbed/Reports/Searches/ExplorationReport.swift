@@ -7,10 +7,10 @@ import Histories
 import Simulation
 
 extension ExplorationSurvey {
-  /// The whole report.
+  /// Its part of the report of `explore`.
   ///
-  /// - Parameter replay: What to type for a schedule once more, but for its name.
-  package func report(seconds: Double, replay: String) -> PlainReport {
+  /// - Parameter replay: The command that repeats a schedule, without the schedule's name.
+  package func design(seconds: Double, replay: String) -> SearchedDesign {
     let scenario = explorer.scenario
     let bounds = explorer.bounds
     let limits =
@@ -22,30 +22,32 @@ extension ExplorationSurvey {
         count == 0 ? "no \(one)" : "at most \(count) \(count == 1 ? one : several)"
       }
       .joined(separator: ", ") + (bounds.limits.clocksDiffer ? "; with clock skew" : "")
-    var lines = [
-      "\(scenario.title)  strategy \(type(of: scenario.strategy.strategy).name), "
-        + "\(scenario.topology.count) regions",
+    let scope: String =
       bounds.schedule == nil
-        ? "  \(bounds.clients) clients with up to \(bounds.operations) operations in all; \(limits)"
-        : "  one schedule",
-      "",
+      ? "\(bounds.clients) clients with up to \(bounds.operations) operations in all; \(limits)"
+      : "one schedule"
+    let judged: String = explorer.judged.map(\.rawValue).joined(separator: ", ")
+    let clear: Document.Cell = Document.Cell(
+      outcome == .holds ? "✓ no violation" : "? unknown", outcome)
+    var design = SearchedDesign(
+      name: scenario.variant ?? scenario.name, verdict: outcome, scope: scope,
+      result: find.map { Document.Cell("✗ \(headline(of: $0))".oneLine.cut(to: 52), .violated) }
+        ?? clear,
+      counterexamples: find.map { [counterexample($0)] } ?? [],
+      replay: find.map { "\(replay) --schedule \($0.schedule.text)" },
+      coverage: find == nil ? [result(for: judged) + "."] : [])
+    let rate: String = grouped(Int(Double(states) / max(seconds, 1e-3)))
+    let effort: String =
+      "\(grouped(states)) \(bounds.readsAtRest ? "steps" : "states"), schedules of up to \(depth) steps, \(timeText(seconds)) (\(rate)/s)"
+    let isOpen: Bool = find == nil && bounds.schedule == nil
+    design.details = [
+      .group("Edge cases that no schedule reached:", [.list(isOpen ? unreached : [])]),
+      .paragraph(effort),
     ]
-    let judged = explorer.judged.map(\.rawValue).joined(separator: ", ")
-    lines += find.map(counterexample) ?? ["  " + result(for: judged)]
-    if find == nil, bounds.schedule == nil, !unreached.isEmpty {
-      lines += ["", "  Edge cases that no schedule reached:"] + unreached.map { "    ·  \($0)" }
-    }
-    let rate = grouped(Int(Double(states) / max(seconds, 1e-3)))
-    lines += [
-      "",
-      "  \(grouped(states)) \(bounds.readsAtRest ? "steps" : "states"), schedules of up to \(depth) steps, \(timeText(seconds)) (\(rate)/s)",
-    ]
-    return PlainReport(
-      lines.joined(separator: "\n") + "\n",
-      replays: find.map { ["\(replay) --schedule \($0.schedule.text)"] } ?? [])
+    return design
   }
 
-  /// The report as JSON. The parameters are those of `report`.
+  /// The report as JSON. The parameters are those of `design`.
   package func json(seconds: Double, replay: String) -> JSON {
     Self.jsonResult.json(of: (self, seconds, replay))
   }
@@ -96,7 +98,7 @@ extension ExplorationSurvey {
     find.broken.map { "\($0.guarantee.rawValue) is violated" } ?? find.violation.what
   }
 
-  private func counterexample(_ find: Find) -> [String] {
+  private func counterexample(_ find: Find) -> Document.Block {
     let bounds = explorer.bounds
     let what = headline(of: find)
     let steps = find.violation.steps.count
@@ -104,35 +106,34 @@ extension ExplorationSurvey {
       bounds.schedule != nil
       ? ""
       : bounds.walks == nil ? ", the fewest for this program" : ", none of which can be removed"
-    var lines = ["  \(mark) \(what) after \(steps) steps\(claim):", ""]
-    lines += clients(of: find).map { "      \($0)" } + [""]
-    lines += steps == 0 ? [] : schedule(find.violation.steps)
-    if find.violation.isAtRest {
-      lines.append("      then the faults stop, and a client reads in every region")
-    }
-    let explanation = find.broken?.verdict.anomalies.first?.explanation ?? []
-    return lines + [""] + explanation.map { "      \($0)" }
+    let rest: [String] =
+      find.violation.isAtRest ? ["then the faults stop, and a client reads in every region"] : []
+    let explanation: [String] = find.broken?.verdict.anomalies.first?.explanation ?? []
+    let name: String = explorer.scenario.variant.map { "\($0): " } ?? ""
+    return .group(
+      "\(name)\(what) after \(steps) steps\(claim):",
+      [.statements(clients(of: find) + schedule(find.violation.steps) + rest + explanation)])
   }
 
   /// The result of a search that found no violation.
   private func result(for guarantees: String) -> String {
     let bounds = explorer.bounds
     if unfinished > 0, bounds.schedule != nil {
-      return "? \(guarantees): inconclusive. The schedule stops after \(depth) steps, because its "
+      return "\(guarantees): inconclusive. The schedule stops after \(depth) steps, because its "
         + "next step is not possible in this scenario"
     }
     if unfinished > 0 {
-      return "? \(guarantees): inconclusive. No violation so far, but \(unfinished) of \(programs) "
+      return "\(guarantees): inconclusive. No violation so far, but \(unfinished) of \(programs) "
         + "programs \(bounds.walks == nil ? "have unexplored states" : "were interrupted")"
     }
     if unserved > 0 {
-      return "? \(guarantees): inconclusive. No violation, but in \(unserved) of \(programs) "
+      return "\(guarantees): inconclusive. No violation, but in \(unserved) of \(programs) "
         + "programs an operation is never served"
         + (bounds.readsAtRest ? ", or the regions never quiesce" : "")
     }
     if missesReplication {
       return
-        "? \(guarantees): inconclusive. No violation, but the strategy replicates from a timer "
+        "\(guarantees): inconclusive. No violation, but the strategy replicates from a timer "
         + "that no schedule fired. Raise --timeouts, or use --walks"
     }
     let scope =
@@ -144,11 +145,9 @@ extension ExplorationSurvey {
         ? "\(Phrase.count(programs, "program")), with any order or loss of messages"
         : "this schedule")
     return outcome == .unknown
-      ? "? \(guarantees): no violation in \(scope). The scenario expects one, so raise the bounds"
-      : "✓ \(guarantees): no violation in \(scope)"
+      ? "\(guarantees): no violation in \(scope). The scenario expects one, so raise the bounds"
+      : "\(guarantees): no violation in \(scope)"
   }
-
-  private var mark: String { outcome == .holds ? "!" : "✗" }
 
   /// What each client does: "client 0 in us: write 1 to key 0, read key 0".
   private func clients(of find: Find) -> [String] {
@@ -166,7 +165,7 @@ extension ExplorationSurvey {
   private func schedule(_ steps: [Exploration.Step]) -> [String] {
     let width = String(steps.count).count
     return steps.enumerated().map { number, step in
-      "      \(aligned(String(number + 1), width))  \(text(of: step))"
+      "\(aligned(String(number + 1), width))  \(text(of: step))"
     }
   }
 

@@ -126,7 +126,11 @@ package struct KillTable: RunTable {
         flags.replay(row.path, variant: row.falseAlarms.isEmpty ? "unsafe" : "twin", seed: $0)
       }
     }
-    return PlainReport(lines.joined(separator: "\n") + "\n", replays: replays)
+    return PlainReport(
+      lines.joined(separator: "\n") + "\n", replays: replays,
+      Conclusion(
+        verdict,
+        because: "\(killed) of \(Phrase.count(rows.count, "known bug")) behaved as expected"))
   }
 
   private func twin(_ row: Row) -> String {

@@ -11,6 +11,8 @@ package struct ShrinkReport {
   private let file: String
   /// The command that replays the original run.
   private let replay: String
+  /// Whether the file fails while the bug exists. By default it expects the violation, and passes.
+  package var isForCI: Bool = false
 
   package init(_ shrinker: Shrinker, file: String, replay: String) {
     (self.shrinker, self.file, self.replay) = (shrinker, file, replay)
@@ -22,7 +24,7 @@ package struct ShrinkReport {
     return """
       # \(origin) with seed \(shrinker.first.seed), reduced by splitbrain shrink.
       # Original run: \(Escape.terminal(replay))
-      \(shrinker.best.document)
+      \(isForCI ? shrinker.best.document(shrinker.regressionTest) : shrinker.best.document)
       """
   }
 
@@ -34,6 +36,14 @@ package struct ShrinkReport {
     return "\(shrinker.signature): reduced from \(shrinker.first.size) to \(shrinker.best.size) "
       + "in \(shrinker.runs) runs; \(end)"
       + (shrinker.failure.map { ". A candidate could not run: \($0)" } ?? "")
+  }
+
+  package var conclusion: Conclusion {
+    Conclusion(
+      nil,
+      because: isForCI
+        ? "the file fails while the bug exists"
+        : "the file expects the violation. With --for-ci, it fails on it instead")
   }
 
   package var json: JSON { Self.jsonResult.json(of: self) }

@@ -40,8 +40,8 @@ extension SweepReport.Group {
     let judged = try file.rows(
       "SELECT DISTINCT name FROM checks WHERE variant = ?", [.text(design.variant)])
     let names = lists.flatMap { $0[0].split(separator: ", ").map(String.init) }.distinct
-    unjudged = TextReport.unjudged(
-      names.filter { !judged.contains([$0]) }.joined(separator: ", "), on: design.workload)
+    unjudged = Run.sentence(
+      onUntested: names.filter { !judged.contains([$0]) }, by: design.workload)
   }
 }
 
@@ -101,40 +101,71 @@ package struct ResultsReport {
   /// States how many runs are missing. Empty if the sweep is complete.
   var incompleteness: [String] {
     let absent = Phrase.count(file.plan.runs - count, "run")
-    return missing.isEmpty ? [] : ["The sweep is incomplete, with \(absent) missing."]
+    return missing.isEmpty
+      ? [] : ["The sweep is incomplete, with \(absent) missing: seeds \(Self.text(missing))."]
   }
 
-  /// With `metrics`, the report also has the single runs and the distribution of each metric.
-  package func document(metrics: [Measure]? = nil) throws -> Document {
+  /// The command that replays the first failure, or else the worst harm.
+  private func firstReplay() throws -> String? {
+    if let bad = try file.firstBad() { return try Self.replay(file, bad.variant, bad.seed) }
+    guard let worst = report.worstHarm, let seed = worst.seed else { return nil }
+    return try Self.replay(file, worst.variant ?? "", seed)
+  }
+
+  private func story(of failure: ShrunkFailure) -> [Document.Section] {
+    let chapter = DesignChapter(failure.run, in: ScoreTable([failure.run]), width: 80)
+    let sentence: String =
+      "The first failure, on seed \(failure.sweptSeed), shrinks to \(failure.size):"
+    return [Document.Section("", .main, [.gap, .paragraph(sentence)]).ranked(1)]
+      + chapter.story(.main, isOnlyDesign: true).dropLast().map { $0.withoutGap.ranked(1) }
+  }
+
+  private func replay(of failure: ShrunkFailure) -> String {
+    let settings: [String] =
+      file.plan.settings.split(separator: "\n").map(String.init) + failure.overrides
+    return ReplayLine.text(
+      file.replayPath ?? file.plan.file, ReplayLine.flags(settings, variant: failure.run.variant),
+      seed: failure.run.seed)
+  }
+
+  /// - Parameters:
+  ///   - metrics: With them, the report also has the single runs and the distribution of each metric.
+  ///   - shrunk: The small form of the first failure.
+  package func document(metrics: [Measure]? = nil, shrunk: ShrunkFailure? = nil) throws -> Document
+  {
     let plan = file.plan
-    let replay = try file.firstBad().flatMap { try Self.replay(file, $0.variant, $0.seed) }
+    let replay: String? = try shrunk.map(replay(of:)) ?? firstReplay()
     let seeds = try metrics.map(seedSections)
     let hasCosts = seeds?.designs.contains { $0.spreads[.cost]?.median != nil } == true
     var notes: [Document.Block] = [
-      .paragraph(missing.isEmpty ? "" : "Missing: seeds \(Self.text(missing))."),
       .list(Array(complaints.prefix(20))),
       .note(
         hasCosts
           ? "A results file does not record items without a price, so costs are lower bounds." : ""),
     ]
     if plan.isSwarm {
+      notes.append(.paragraph("Limits on metrics are not checked under random faults."))
+    }
+    if plan.isSwarm, file.path != SweepRequest.memory {
       notes += [
-        .paragraph(
-          "Faults were drawn at random, so of expect: and requirements: only the guarantees that must hold were enforced. To get a replay command that lists the faults of a seed, run:"
-        ),
+        .paragraph("This prints a replay command that lists the faults of a seed:"),
         .code([ReplayLine.text("results", file.path, ["--replay", "SEED"])]),
       ]
     }
     var document = report.document(
-      scope:
-        "\(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
-      warnings: incompleteness, seeds: seeds,
+      scope: plan.firstSeed == plan.last
+        ? "seed \(plan.last)" : "seeds \(plan.firstSeed) to \(plan.last)",
+      warnings: incompleteness, seeds: seeds, failure: shrunk.map(story),
       more: try violations(besides: replay) + [
-        neverReached(), Document.Section("Scope", .main, notes),
+        neverReached(), Document.Section("Scope", .detail, notes),
       ])
+    // The comparison with an older file is what the user asked for.
+    if before != nil { document.summaryLines = .max }
     let settings = plan.settings.split(separator: "\n").joined(separator: ", ")
     document.about = "Sweep of \(plan.file)" + (settings.isEmpty ? "." : ", with \(settings).")
-    document.command = ReplayLine.text("results", file.path, ["--html", "results.html"])
+    if file.path != SweepRequest.memory {
+      document.command = ReplayLine.text("results", file.path, ["--html", "results.html"])
+    }
     document.replay = replay
     return document
   }
@@ -159,7 +190,7 @@ package struct ResultsReport {
       }
     }
     return Document.Section(
-      "Coverage marks that no run reached", file.plan.isSwarm ? .summary : .detail,
+      "Coverage marks that no run reached", .detail,
       [.list(count == 0 ? [] : rows)])
   }
 
@@ -167,7 +198,7 @@ package struct ResultsReport {
   ///
   /// - Parameter shownReplay: The replay command that the report already has.
   private func violations(besides shownReplay: String?) throws -> [Document.Section] {
-    let legend = "(✗ fails the sweep)"
+    let prominence: Document.Prominence = before == nil ? .detail : .main
     let every = try file.breaks()
     let roles = report.scoreTable.roles
     // A comparison with an older file lists everything that is new or gone.
@@ -182,7 +213,7 @@ package struct ResultsReport {
       try rest.isEmpty ? [] : [false, true].flatMap { try blocks(of: rest, outsideFaultModel: $0) })
     var inside = try blocks(of: all, outsideFaultModel: false)
     guard file.plan.isSwarm else {
-      return [Document.Section("Violations \(legend)", .main, inside), others]
+      return [Document.Section("Violations", prominence, inside), others]
     }
     let outside = try blocks(of: all, outsideFaultModel: true)
     if inside.isEmpty, !outside.isEmpty {
@@ -194,9 +225,9 @@ package struct ResultsReport {
       inside.append(.code(["replay: \(replay)"]))
     }
     return [
-      Document.Section("Violations inside the fault model \(legend)", .main, inside),
+      Document.Section("Violations inside the fault model", prominence, inside),
       Document.Section(
-        "Violations outside the fault model (a fault broke the strategy's assumptions)", .main,
+        "Violations outside the fault model (a fault broke the strategy's assumptions)", prominence,
         outside), others,
     ]
   }
@@ -231,10 +262,11 @@ package struct ResultsReport {
       let all = findings.filter { belongs($0.way) }
       let shown = all.prefix(20)
       var lines = try shown.map { way, runs, seed in
-        "\(way.isExpected ? "" : "✗ ")\(state(of: way).map { $0 + " " } ?? "")\(try name(way)), \(grouped(runs)) of \(grouped(group.runs)) runs, seed \(seed)"
+        "\(state(of: way).map { $0 + " " } ?? "")\(try name(way)), \(grouped(runs)) of \(grouped(group.runs)) runs, seed \(seed)"
+          + (way.isExpected ? "" : " (fails the sweep)")
       }
       if all.count > shown.count { lines.append("and \(all.count - shown.count) more") }
-      lines += try gone.filter(belongs).map { "✓ gone \(try name($0))" }.sorted()
+      lines += try gone.filter(belongs).map { "gone \(try name($0))" }.sorted()
       let replays = try shown.compactMap {
         try Self.replay(file, $0.way.variant, $0.seed, selectsVariant: true)
       }

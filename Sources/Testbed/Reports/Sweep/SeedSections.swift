@@ -43,11 +43,13 @@ struct SeedSections {
   let designs: [Design]
   let metrics: [Measure]
 
-  var opening: [Document.Section] {
-    Document.Section.figures([
-      "Seeds": SeedGrid(designs: designs.map { ($0.group.title, $0.group.runs, $0.cells) }).markup
-    ])
-      + [Document.Section("Failures", .main, designs.map(failures))]
+  var grid: [Document.Section] {
+    let grid = SeedGrid(designs: designs.map { ($0.group.title, $0.group.runs, $0.cells) })
+    return [Document.Section("", .main, [.html(grid.markup)])]
+  }
+
+  var failures: [Document.Section] {
+    [Document.Section("Failures", .detail, designs.map(failures))]
   }
 
   var distributions: [Document.Section] {

@@ -52,11 +52,11 @@ package struct SweepReport {
       let counts = score.brokenAssumptions.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
       return counts.prefix(BrokenAssumption.allCases.count).map { text, count in
         if !score.hasRandomFaults {
-          return "a broken assumption waived promises in \(share(count)): \(text)"
+          return "a broken assumption waived the built-in rules in \(share(count)): \(text)"
         }
         return BrokenAssumption(rawValue: text)?.isFromFault == false
-          ? "an assumption was broken in \(share(count)), which excuses no expectation: \(text)"
-          : "a broken assumption excused \(share(count)): \(text)"
+          ? "an assumption was broken in \(share(count)), which excuses no rule: \(text)"
+          : "\(share(count)) do not count, because \(text)"
       }
     }
   }
@@ -132,7 +132,7 @@ package struct SweepReport {
       })
     else { return }
     groups[place].score.add(findings)
-    groups[place].unjudged = TextReport.unjudged(run)
+    groups[place].unjudged = run.untestedPromises
     groups[place].operations +=
       run.measures.requests.ok + run.measures.requests.fail + run.measures.requests.info
     if Measures.isOverloaded(run.measures.requests.unservedShare) { groups[place].overloaded += 1 }

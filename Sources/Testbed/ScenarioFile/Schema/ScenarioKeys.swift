@@ -207,6 +207,8 @@ package struct ScenarioKeys {
     switch shape["type"]?.scalar {
     case "array":
       let element = shape["items"].map(typeName) ?? "value"
+      // A choice of words has no plural.
+      if shape["items"]?["enum"] != nil { return "list of \(element)" }
       return element.hasPrefix("list of ")
         ? "list of lists" + element.dropFirst("list".count) : "list of \(element)s"
     case "object":

@@ -8,7 +8,7 @@
 //   which writes and reads all that a connection has buffered. An idle server has batches of one input, and waits for nothing.
 // - A timer that sets another timer costs one `message`. Any other timer costs only what it sends.
 //
-// Each piece of work goes to the core that is free first. docs/curves.md compares the model with real servers.
+// Each piece of work goes to the core that is free first. docs/validation.md compares the model with real servers.
 
 import HeapModule
 import Histories
