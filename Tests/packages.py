@@ -89,7 +89,7 @@ class Installed:
     def test_a_link_to_each_program_works(self) -> None:
         for program in PROGRAMS:
             (self.folder / program).symlink_to(self.prefix / "bin" / program)
-            self.assertIn(f"USAGE: {program} ", self.run_tool(self.folder / program, "--help"))
+            self.assertIn(f"USAGE: {program} ", self.run_tool(self.folder / program, "help"))
 
     def test_the_package_has_the_launcher_for_javascript(self) -> None:
         [launcher] = self.prefix.glob(self.launcher)

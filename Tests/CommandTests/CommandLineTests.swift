@@ -41,9 +41,7 @@ import Testing
     let path = try Scratch.file(small + "expect: {linearizable: violated}\n")
     let result = try Tool.run("run", path, "--seed", "7")
     #expect(result.status == 1)
-    #expect(
-      result.output.trimmingCharacters(in: .newlines)
-        .hasSuffix("replay: splitbrain run \(path) --seed 7"))
+    #expect(result.output.contains("\nreplay: splitbrain run \(path) --seed 7\nFAILED: "))
   }
 
   @Test func quietSaysOnlyWhatIsNotAsExpected() throws {
@@ -165,7 +163,7 @@ import Testing
 
   @Test func theStarterScenarioRuns() throws {
     let path = Scratch.path(".yaml")
-    #expect(try Tool.run("init", path).status == 0)
+    #expect(try Tool.run("init", path, "--template", "starter").status == 0)
     #expect(try Tool.run("validate", path).status == 0)
     #expect(try Tool.run("run", path).status == 0)
     #expect(try Tool.run("init", path).status == 64)

@@ -12,7 +12,7 @@ import Testing
   /// A figure needs no line in any report.
   @Test(.slow) func whatIsAskedOfAFigureIsShown() throws {
     let path = try Scratch.file(Self.outage + "expect: {p95: '< 1ns'}\n")
-    let table = try Tool.run("compare", path, "--seeds", "1").output
+    let table = try Tool.run("compare", path, "--seeds", "1", "--details").output
     #expect(table.contains("\n    p95 ") && !table.contains("\n    rto "), "\(table)")
     #expect(
       table.contains(/p95 .*\(!\)/) && table.contains(/consensus, seed 3: .*p95\n +replay/),
@@ -75,7 +75,7 @@ import Testing
     let result = try Tool.run(
       "compare", path, "--strategies", "crdt,raft", "--seeds", "1")
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("2 designs, seed 1.\n"))
+    #expect(result.output.contains(/seed 1\n[^$]*\n  crdt .*\n  raft /))
     let wrong = try Tool.run("compare", path, "--strategies", "crdt,rift")
     #expect(wrong.status == 65)
     #expect(wrong.errors.contains("'rift' is not a strategy; did you mean 'raft'?"))

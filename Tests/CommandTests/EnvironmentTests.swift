@@ -51,7 +51,7 @@ import Testing
     "results --schema",
     "sweep FILE --swarm --seeds 2 --out DIR/drawn.db", "results RESULTS --replay 2",
     "init DIR/new.yaml", "serve DIR --port 0", "play --port 0",
-    "run FILE --seeds 2 --quiet --format json",
+    "run FILE --seeds 2 --quiet --format json --jobs 1",
     "decide GUIDE --seeds 1 --flip-seeds 0", "runbook RUNBOOK --seeds 1",
     "import terraform Tests/ImportingTests/Plans/aurora-global-accelerator.json",
     "import terraform --list-types", "presets mongodb-w1 --seeds 1", "catalogue B17 --seeds 1",
@@ -111,7 +111,7 @@ import Testing
     var told = lines.filter { $0.hasPrefix("splitbrain ") || $0.hasPrefix("$ splitbrain ") }
       .map { $0.replacing("$ ", with: "").split(separator: " ")[1...] }
     told += readme.matches(of: /`splitbrain ([a-z][^`]*)`/).map { $0.1.split(separator: " ")[0...] }
-    let help = try Tool.run("--help").output
+    let help = try Tool.run("help").output
     let subcommands = help.split(separator: "\n").drop { !$0.hasSuffix("SUBCOMMANDS:") }
       .prefix { !$0.hasPrefix("  See ") }.filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") }
       .map { $0.split(separator: " ")[0...0] }
@@ -137,7 +137,8 @@ import Testing
     _ = try Tool.shell("echo before > \(both); \(line) >> \(both)")
     let text = try String(contentsOfFile: both, encoding: .utf8)
     #expect(
-      text.hasPrefix("before\n") && text.contains("scenario,variant,") && text.contains("replay: "))
+      text.hasPrefix("before\n") && text.contains("scenario,variant,")
+        && text.contains("\nPASSED: "))
   }
 
   /// Only Linux has a device that is always full.
@@ -168,7 +169,7 @@ import Testing
     let closed = try Tool.shell(line + " >&-")
     #expect(closed.status == 74 && closed.errors.split(separator: "\n").count == 1)
     let abandoned = try Tool.shell("{ sleep 0.3; \(line); echo $? >&2; } | true")
-    #expect(abandoned.errors == "splitbrain: stdout cannot be written: Broken pipe\n74\n")
+    #expect(abandoned.errors == "74\n")
   }
 
   @Test(.enabled(if: hasFullDevice)) func aFullStderrIs74() throws {
@@ -244,14 +245,14 @@ import Testing
       "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep \(SampleSize.of(quick: 4, full: 2)); kill -\(signal) $pid; wait $pid; echo $?"
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
-    #expect(result.output.contains("No promise or expectation failed."))
+    #expect(result.output.contains("no rule broke."))
     #expect(result.errors.contains("of 20000 runs finished"))
   }
 
   @Test func noRunAtAllIsNotAsExpected() throws {
     let report = SweepReport()
     #expect(report.verdict == .unknown)
-    #expect(report.text(replay: "x").contains("No run finished, so nothing was checked"))
+    #expect(report.text(replay: "x").contains("UNKNOWN: no run finished."))
     #expect(report.json(planned: 0).line.contains(#""runs":0,"#))
     #expect(report.json(planned: 0).line.contains(#""outcome":"unknown""#))
     #expect(PresetTable().verdict == .unknown)

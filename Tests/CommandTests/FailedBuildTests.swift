@@ -104,7 +104,8 @@ import Testing
       let folder = try Workspace(["s.yaml": Self.slow + designs.replacing("OTHER", with: other)])
       let result = try folder.run("splitbrain run s.yaml")
       #expect(result.status == status, "\(result.errors)")
-      #expect(result.output.contains("No design meets the requirements.") == (status == 1))
+      #expect(
+        result.output.contains(/FAILED: \d of \d designs (missed|did not pass)/) == (status == 1))
       #expect(try folder.run("splitbrain run s.yaml --enforce-requirements").status == 1)
     }
   }

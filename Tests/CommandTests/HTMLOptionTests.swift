@@ -56,8 +56,8 @@ import Testing
     }
     if words[0] == "decide" { #expect(page.contains("against inter-region latency</figcaption>")) }
     guard ["run", "results"].contains(words[0]) else { return }
-    #expect(page.contains(/"lead violated">[^<]*2 of [^<]*runs failed/))
-    #expect(page.matches(of: /<h2>(\w+)/).prefix(3).contains { $0.1 == "Failures" })
+    #expect(page.contains(/"lead violated">FAILED: /))
+    #expect(page.contains("<summary>Failures"))
     #expect(page.contains(/--variant '[^']*' --seed 2<\/pre>/))
   }
 }

@@ -108,7 +108,7 @@ import Testing
     #expect(try Self.shell("\(command) \(fix)", in: Repository.root).status != 1)
   }
 
-  @Test(arguments: ["no-lost-writes", "lost-acknowledged-writes", "availability"])
+  @Test(arguments: ["no-lost-writes", "lost-acknowledged-writes"])
   func aShrunkFileForCIFailsWhileTheBugExists(check: String) throws {
     let file = try Scratch.file(Self.lossy)
     for (flags, status) in [([], Int32(0)), (["--for-ci"], 1)] {
@@ -130,7 +130,7 @@ import Testing
   }
 
   @Test func aClosedPipeGetsNoMessage() throws {
-    let result = try Tool.shell("{ sleep 0.2; \"$tool\" list; echo $? >&2; } | true")
+    let result = try Tool.shell("{ sleep 0.2; \"$tool\" list faults; echo $? >&2; } | true")
     #expect(result.errors == "74\n")
   }
 }

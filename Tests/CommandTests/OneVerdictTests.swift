@@ -139,8 +139,9 @@ import Testing
 
   @Test func aPassingReportNamesThePromisesThatHeld() async throws {
     let raft = try load("strategy: {kind: raft}\nworkload: {kind: register, keys: 1}\nduration: 2s")
-    let text = try await raft.sweep(seeds: 1...2).scorecard.description
-    #expect(text.contains("Promises that held: linearizable") && text.contains("in 2 of 2 runs"))
+    let text = try await raft.sweep(seeds: 1...2).scorecard.description.replacing(/\s+/, with: " ")
+    #expect(
+      text.contains("Built-in rules that held: linearizable") && text.contains("in 2 of 2 runs"))
     #expect(!text.contains("monotonic-reads"))
   }
 

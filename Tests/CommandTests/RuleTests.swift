@@ -31,10 +31,10 @@ import Testing
 
   @Test(.slow) func decideRulesOutWhatOnlyTheSearchFinds() throws {
     let result = try Workspace(["s.yaml": Self.handles]).run(
-      "splitbrain decide s.yaml --seeds 1 --flip-seeds 0")
+      "splitbrain decide s.yaml --seeds 1 --flip-seeds 0 --details")
     let text = result.output.replacing(/\s+/, with: " ")
-    #expect(result.status == 0 && text.hasPrefix("Recommended: ordered."), "\(result)")
-    #expect(text.contains("local: breaks the invariant 'one owner' if sign up runs twice"))
+    #expect(result.status == 0 && text.contains("Recommended: ordered."), "\(result)")
+    #expect(text.contains("local: breaks the rule 'one owner' if sign up runs twice"))
     #expect(text.contains(/one owner observed in [\d,]+ search trials?/))
     #expect(text.contains("a region runs each transaction in one step"))
   }
@@ -49,7 +49,7 @@ import Testing
     let replay = try workspace.run(try #require(conflicts[0]["replay"] as? String))
     #expect(replay.status == 1 && replay.output.contains("local broke \"one owner\""), "\(replay)")
     let fixed = try workspace.run("splitbrain explore s.yaml --variant ordered")
-    #expect(fixed.status == 0 && fixed.output.contains(/not\s+a\s+proof/))
+    #expect(fixed.status == 0 && fixed.output.contains(/not\s+a\s+proof|prove\s+nothing/))
   }
 
   /// The counterexample of this run also has a deposit.
@@ -77,7 +77,7 @@ import Testing
     let reader = "transactions:\n    - {name: look, sql: SELECT count(*) FROM members}"
     let result = try Workspace(["s.yaml": Self.handles.replacing("transactions:", with: reader)])
       .run("splitbrain explore s.yaml --variant local")
-    #expect(result.output.contains("No conflict was found for look."), "\(result)")
+    #expect(result.output.contains(/\n +look +none +none\n/), "\(result)")
   }
 
   @Test(.slow) func aCurveReportsAGuaranteeThatTheScenarioNames() throws {

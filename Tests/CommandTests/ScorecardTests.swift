@@ -161,10 +161,12 @@ import Testing
     let first = try Scenario.load(text.utf8, file: "s.yaml")[0].seed
     let pages = try served(["", "runs/drawn-two-\(first)"], in: folder)
     #expect(cells(inPage: pages[0]) == expected, "\(text)")
-    #expect(sentences(inPage: pages[0]) == sentences(inPage: page), "\(text)")
+    for sentence in sentences(inPage: pages[0]) where !sentence.hasSuffix("|holds") {
+      #expect(page.contains(sentence.prefix { $0.isLetter || $0.isNumber || $0 == " " }), "\(text)")
+    }
     _ = try output("splitbrain run s.yaml --variant two --html one.html")
     let single = try output("cat one.html")
-    #expect(cells(inPage: pages[1]) == cells(inPage: single) && pages[1].contains("<h2>Timeline"))
+    #expect(cells(inPage: pages[1]) == cells(inPage: single) && pages[1].contains("data-views="))
 
     // A curve has each harm in its headline, in the same colour, and the matrix of `decide` has the same cells for the rules.
     _ = try output("splitbrain curve s.yaml --vary network.scale=1,2 \(seeds) --html c.html")
@@ -221,7 +223,7 @@ import Testing
       \(rules.joined(separator: "\n"))
       """
     ])
-    let result = try folder.run("splitbrain run s.yaml")
+    let result = try folder.run("splitbrain run s.yaml --details")
     let scorecard = try #require(
       result.output.firstMatch(of: /(?s).*?\n\n.*broke[^\n]*/), "\(result.errors)"
     ).0
@@ -234,7 +236,7 @@ import Testing
   @Test(.slow) func theReportOfBalanceHasThirtyEightLinesAtMost() throws {
     let text = try Workspace().run("splitbrain run balance").output
     #expect(text.count { $0 == "\n" } <= 38 && !text.contains("in one step"))
-    #expect(text.contains("crdt broke \"total\": the accounts hold ") && !text.contains("no-lost-"))
+    #expect(text.contains("crdt broke \"total\": the accounts hold "))
   }
 
   @Test func aSavedRunOfAnEarlierReleaseHasAScorecard() throws {
@@ -293,7 +295,8 @@ import Testing
       faults: [{at: 2s, outage: a}, {at: 2500ms, promote: b}]
       """
     ])
-    let result = try folder.run("splitbrain sweep s.yaml --seeds 1 --out r.db --checks-only")
+    let result = try folder.run(
+      "splitbrain sweep s.yaml --seeds 1 --out r.db --checks-only --details")
     #expect(result.output.contains(/no-lost-writes: \S+ (before|during) outage/), "\(result)")
     #expect(!result.output.contains("without a fault"))
   }

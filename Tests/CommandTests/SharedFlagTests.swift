@@ -33,11 +33,10 @@ import Testing
   }
 
   @Test func helpListsEveryCommandInOneGroup() throws {
-    let groups = try workspace.run("splitbrain --help").output.components(
+    let groups = try workspace.run("splitbrain help").output.components(
       separatedBy: " SUBCOMMANDS:"
     )
     .dropFirst().map { $0.matches(of: /\n  ([a-z]+)\s/).map { String($0.1) } }
-    #expect(try workspace.run("splitbrain --help").output.hasSuffix("Stopped by SIGTERM\n"))
     #expect(groups.first == ["play", "run", "init", "list", "explain"])
     #expect(groups.allSatisfy { $0.count <= 5 })
     #expect(groups.joined().count == 23 && Set(groups.joined()).count == 23)

@@ -15,7 +15,7 @@ import Testing
     let folder = try Workspace(["s.yaml": Self.lossy])
     let sweep = try folder.run(
       "splitbrain sweep s.yaml --swarm --seeds 6 --store memory --out s.db --color always")
-    #expect(sweep.output.contains("\u{1b}[31masync-primary lost "))
+    #expect(sweep.output.contains("\u{1b}[31m✗ "))
     let swept = try folder.run(
       "splitbrain results s.db --sql 'SELECT digest FROM runs WHERE seed = 2' --format json")
     let again = try folder.run("splitbrain run s.yaml --set @s.db:2 --seed 2 --format json")

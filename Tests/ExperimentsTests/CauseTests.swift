@@ -33,7 +33,7 @@ import Testing
     #expect(
       sentence.contains("violated no-lost-writes on seed 5 because of the fault `isolate: a`"))
     #expect(sentence.hasSuffix("acknowledged writes were lost.") && !sentence.contains(". "))
-    #expect(text.hasSuffix("replay: again\n"))
+    #expect(text.contains("\nreplay: again\nOK: "))
   }
 
   /// A cut that heals loses nothing; the order to take over does, at its instant.

@@ -66,7 +66,7 @@ import Testing
       decision.entries[1].findings.first { $0.requirement.text == "survive region" }?.seed == 3)
     let text = ComparisonTable(comparison, file: "outage.yaml").text()
     #expect(
-      text.contains(decision.headline) && text.contains("\noutage: 2 designs, seeds 3 to 5.\n"))
+      text.contains(decision.headline) && text.contains(", seeds 3 to 5\n"))
     #expect(text.contains("Not priced, and not in the totals: egress a -> b"))
   }
 

@@ -111,7 +111,7 @@ import Testing
       requirements: {throughput: 100/s}
       """, "workload.rate=50/s,200/s,400/s", points: 3)
     let text = CurveReport(curve, file: "later.yaml").document().text(TextStyle(showsDetails: true))
-    #expect(text.hasPrefix("async-primary fails at workload.rate=50/s (throughput >= "), "\(text)")
+    #expect(text.contains("\nasync-primary fails at workload.rate=50/s (throughput >= "), "\(text)")
     #expect(text.contains(" It passes at 200/s and 400/s."), "\(text)")
   }
 
@@ -135,7 +135,7 @@ import Testing
     }
     let report = CurveReport(curve, file: "further.yaml", figures: [.readP99])
     let text = report.document().text(TextStyle(showsDetails: true))
-    #expect(text.contains("read-p99  quorum, strategy.r=1  quorum, strategy.r=3\n"), "\(text)")
+    #expect(text.contains("network.scale  quorum, strategy.r=1  quorum, strategy.r=3\n"), "\(text)")
     #expect(text.contains("did no harm at any value"))
     let rows = report.csv.split(separator: "\n")
     #expect(

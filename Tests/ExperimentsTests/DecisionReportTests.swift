@@ -27,16 +27,16 @@ import Testing
   @Test(.slow) func theTextFits80ColumnsAndNamesTheNearestDesign() throws {
     let lines = try report().text(TextStyle(width: 80, showsDetails: true)).split(separator: "\n")
     #expect(lines.allSatisfy { $0.count <= 80 }, "\(lines.filter { $0.count > 80 })")
-    #expect(lines[0] == "No design meets every requirement.")
+    #expect(lines[1] == "No design meets every rule.")
     #expect(
-      lines[1].hasPrefix(
+      lines[2].hasPrefix(
         "The nearest is short | lag <b>. It fails rpo <= 1s ("))
   }
 
   @Test(.slow, arguments: [40, 80, 200])
-  func theSummaryFits40LinesAndColoursChangeNothingElse(width: Int) throws {
+  func theSummaryFitsItsLinesAndColoursChangeNothingElse(width: Int) throws {
     let plain = try report().text(TextStyle(width: width))
-    #expect(plain.count { $0 == "\n" } <= 40 && plain.contains("--details"))
+    #expect(plain.count { $0 == "\n" } <= 32 && plain.contains("\nFAILED: "))
     let coloured = try report().text(TextStyle(width: width, isColored: true))
     #expect(coloured.contains("\u{1b}[31mFAIL"))
     #expect(coloured.replacing(/\u{1b}\[\d+m/, with: "") == plain)
@@ -44,11 +44,11 @@ import Testing
 
   @Test(.slow) func thePageHasABannerTheMatrixAndChartsBeforeTheFoldedRest() throws {
     let page = try report().html(command: "")
-    #expect(page.contains("\"lead violated\">No design meets every requirement.</p>"))
+    #expect(page.contains("ruled out. No design meets every rule.</p>"))
     let headings = page.matches(of: /<h2>([^<]*)/).map { String($0.1) }
     #expect(
       headings == [
-        "Designs against failures", "The designs", "Recovery and cost",
+        "Designs against failures", "The designs",
         "Why each design is ruled out", "Assumed", "Details",
       ])
     let open = page[..<(try #require(page.firstRange(of: "<h2>Details"))).lowerBound]

@@ -97,7 +97,7 @@ import Testing
         """), "\(report.fullText)")
     let page = report.html(command: "splitbrain decide x.yaml")
     #expect(
-      page.contains("<p class=\"lead holds\">Recommended: slow but true.</p>"))
+      page.contains(/"lead holds">PASSED: [^<]* Recommended: slow but true\.</))
     #expect(page.contains("--variant 'quick to say' --seed 8</pre>"))
     let told = report.json.text.split(whereSeparator: \.isWhitespace).joined()
     #expect(told.contains(#""broken":{"checks":["linearizable","set"],"seed":8,"#), "\(told)")

@@ -37,7 +37,7 @@ import Testing
     let close = try design("a", runs([90, 100, 120], lost: 2))
     #expect(
       Decision([close, other]).reservations == [
-        "a loses up to 2 acknowledged writes in a failure, which the requirements allow.",
+        "a loses up to 2 acknowledged writes in a failure, which the rules allow.",
         "Its lead in monthly cost is smaller than the spread over seeds.",
       ])
     let clear = try design("a", runs([90, 100, 105], lost: 0))
@@ -111,14 +111,14 @@ import Testing
         .hasSuffix("$700.00 a month, against $900.00 for a."))
     #expect(
       try reason([.rto: 1, .cost: 7, .steadyP99: 2], [.rto: 1, .cost: 7, .steadyP99: 3])
-        .hasSuffix("requirement: 2.00 s, against 3.00 s for b."))
+        .hasSuffix("rule: 2.00 s, against 3.00 s for b."))
     #expect(try reason([.rto: 1], [.rto: 2]).hasPrefix("It ties for first"))
     #expect(
       try reason([.rto: 11], [.rto: 12]).hasPrefix(
         "The nearest is a. It fails rto <= 10s (11.0 s)."))
     #expect(
       try reason([.rto: 11], [:]).hasPrefix(
-        "b fails no requirement, but its result for rto <= 10s is unknown"))
+        "b breaks no rule, but its result for rto <= 10s is unknown"))
   }
 
   @Test func marginsAreOfTheWorstSeed() throws {
@@ -138,8 +138,7 @@ import Testing
       try design("fast", [[.rto: 2, .cost: 500, .availability: 0.99]]))
     let table = ComparisonTable(comparison, file: "t.yaml")
     #expect(table.text().contains(/monthly cost +\$100.00 +\$500.00/))
-    #expect(
-      !table.text().contains(/[Bb]est|Lowest/) && !table.html(command: "").contains("lead holds"))
+    #expect(!table.text().contains(/[Bb]est|Lowest|Recommended/))
   }
 
   @Test func sensitivityCurvesUseTheSameSeedsAtEveryPoint() throws {

@@ -72,7 +72,7 @@ import Testing
       ]
     ),
     (
-      "breaks the invariant 'bank'",
+      "breaks the rule 'bank'",
       ["workload={kind: bank, rate: 60/s}", "expect={bank: violated}"]
     ),
     ("refuses or aborts", ["strategy={kind: async-primary, forwarding: false}"]),

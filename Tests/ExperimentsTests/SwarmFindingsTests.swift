@@ -65,10 +65,11 @@ import Testing
       return (report.verdict, try report.document().text(TextStyle()))
     }
     let own = try report("machine.durability=before-sync\n" + Self.crash)
-    #expect(own.verdict == .violated && own.text.contains("excuses no expectation"), "\(own.text)")
+    #expect(own.verdict == .violated && own.text.contains("excuses no rule"), "\(own.text)")
     let drawn = try report(Self.forced)
     #expect(
-      drawn.verdict == .unknown && drawn.text.contains("excused 1 of 1 run: an operator"),
+      drawn.verdict == .unknown
+        && drawn.text.contains("1 of 1 run does not count, because an operator"),
       "\(drawn.text)")
   }
 
@@ -124,7 +125,7 @@ import Testing
   @Test func aFindingThatMovesInsideTheFaultModelIsNew() throws {
     let old = try results(Self.forced)
     let text = try ResultsReport(old).document().text(TextStyle(showsDetails: true))
-    #expect(text.contains("No violations inside") && !text.contains("replay: "), "\(text)")
+    #expect(text.contains("No violations inside") && !text.contains("(fails the sweep)"), "\(text)")
     let since = try ResultsReport(results(Self.forced, Self.crash), since: old).document().text(
       TextStyle(showsDetails: true))
     #expect(since.contains(/new +no-lost-writes.*seed 2/), "\(since)")

@@ -39,6 +39,6 @@ import Testing
       .forDecisions, threads: 1, isInterrupted: { isInterrupted },
       progress: { _, _ in isInterrupted = true })
     let text = ComparisonTable(comparison, file: "").text()
-    #expect(text.contains("Interrupted") && !text.contains("Recommended"))
+    #expect(text.contains("was interrupted") && !text.contains("Recommended"))
   }
 }

@@ -8,7 +8,8 @@ import Testing
   /// The report on one line, with single spaces.
   private func report(_ text: String) throws -> String {
     let runs = try scenarios(text).map { try Runner.run($0, seed: 1).run }
-    return RunReport(runs.map { ($0, nil) }, replay: "x").text().replacing(/\s+/, with: " ")
+    return RunReport(runs.map { ($0, nil) }, replay: "x")
+      .text(.report(width: 80, showsDetails: true)).replacing(/\s+/, with: " ")
   }
 
   private func scenario(
@@ -57,7 +58,8 @@ import Testing
         "async-primary", faults: "{at: 1s, for: 4s, crash: \(region)}", more: place)
       sweep.add(try run(text.replacing("clients-per-region: 1, ", with: "")))
     }
-    let text = sweep.text(replay: "x", TextStyle(width: 130)).replacing(/\s+/, with: " ")
+    let text = sweep.text(replay: "x", TextStyle(width: 130, showsDetails: true)).replacing(
+      /\s+/, with: " ")
     #expect(text.contains(/! 100\.00 %, worst (59|60)\./) && text.contains(/0 s, worst 4\.\d\d s/))
     #expect(text.contains("Service was lost in 1 of 3 runs. For 4."), "\(text)")
   }
@@ -100,7 +102,7 @@ import Testing
     let run = try run(scenario("async-primary", faults: "{at: 2s, crash: a}", more: limits))
     #expect(run["write-p99"] < 0.1 && run.verdict(of: "write-p99") == .violated)
     #expect(run.verdict(of: "steady-write-p99") == .holds)
-    let text = RunReport.details(of: run, replay: "x")
+    let text = RunReport.details(of: run, replay: "x").replacing(/\s+/, with: " ")
     #expect(
       text.contains(
         /write-p99 <= 100ms: not met \(\d+\.\d+ % failed or got no answer in time; \S+ ms without them\)/

@@ -22,9 +22,9 @@ import Testing
     let runs = try scenarios(Self.designs).map { try Runner.run($0, seed: 1).run }
     #expect(runs.allSatisfy { $0.verdict == .holds })
     let summary = RunReport(runs.map { ($0, nil) }, replay: "x").text()
-    #expect(summary.contains("chain did not meet rto <= 10s and survive region."))
+    #expect(summary.contains("chain missed rto <= 10s: never.\nchain missed survive region."))
     let table = summary.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
-    #expect(table[1...4].map { String($0[$0.count - 2]) } == ["RTO", "✗ never", "0 s", "-"])
+    #expect(table[2...5].map { String($0[$0.count - 2]) } == ["RTO", "✗ never", "0 s", "-"])
     let details = runs.map { RunReport.details(of: $0, replay: "x") }
     #expect(details[0].contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
     #expect(details[1].contains("requirements: 2 of 2 met"))
@@ -36,13 +36,14 @@ import Testing
         #""requirement":"survive region","verdict":"violated""#))
     var sweep = SweepReport()
     sweep.add(runs[0])
-    #expect(sweep.text(replay: "x").contains("requirement rto <= 10s: met in 0 of 1 runs"))
+    #expect(sweep.text(replay: "x").contains("chain missed rto <= 10s"))
   }
 
   @Test func theScorecardHasTheAvailability() throws {
     let run = try run(
       "regions: [a]\nstrategy: {kind: raft}\nduration: 20s\nfaults: [{at: 1s, for: 16s, crash: a}]")
-    #expect(RunReport([(run, nil)], replay: "x").text().contains(/raft +✓ +! (19\.9|20\.0)\d %/))
+    #expect(
+      RunReport([(run, nil)], replay: "x").text().contains(/raft +✓ +0.00 % +! (19\.9|20\.0)\d %/))
   }
 
   @Test func conflictsAreEvidenceOfConcurrency() throws {

@@ -188,7 +188,7 @@ import Testing
       "strategy={kind: multi-writer, lag: 100ms}", "operator={takes: 1m, promotion: 1m}",
     ])
     #expect(search.remedy?.needsHomes == true && search.obstacle == nil)
-    #expect(text.contains("Fix with homes") && text.contains("could not be tested (backup-regions"))
+    #expect(text.contains(", with homes") && text.contains("could not be tested (backup-regions"))
   }
 
   @Test(.slow) func aBugInATransactionHasNoFix() throws {

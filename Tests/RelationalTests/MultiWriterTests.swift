@@ -153,7 +153,7 @@ import Testing
       run.checks.first { $0.name == "no-lost-updates" }?.verdict.anomalies.first?.explanation ?? []
     #expect(
       lines.first
-        == "T1 = UPDATE t SET x = x + 1, in a at 3.000 s: t(1).x 0 -> 1")
+        == "T1 = UPDATE t SET x = x + 1, from a at 3.000 s: t(1).x 0 -> 1")
     #expect(lines.count { $0.contains("update_origin_differs, rule latest") } == 2)
     #expect(
       run.measures.data.discardedWrites == 1 && run.sql?.discarded.map(\.operation) == [0, 0])

@@ -162,7 +162,8 @@ import Testing
     let lines = document.text(TextStyle(width: 80)).split(separator: "\n")
     #expect(lines.count <= 24 && lines.count { $0.hasPrefix("design ") } == 1, "\(lines)")
     #expect(lines.contains { $0.hasPrefix("async primary: lost ") }, "\(lines)")
-    #expect(document.headline.contains("by raft") && !document.html.contains("not a known key"))
+    #expect(
+      document.text(TextStyle()).contains("by raft") && !document.html.contains("not a known key"))
     for result in results {
       let runs = (result.allRegions.trials + result.allRegions.curve).filter { $0.load != nil }
       #expect(runs.contains { $0.rate > result.allRegions.perSecond ?? .infinity })

@@ -25,9 +25,9 @@ import Testing
 
   @Test func lostWritesAreRed() throws {
     let page = try page([])
-    #expect(page.contains("class=\"lead violated\"") && page.contains(": lost writes</summary>"))
+    #expect(page.contains("badge bad\">✗ ") && page.contains(": lost writes</summary>"))
     #expect(!page.contains("lead holds") && !page.contains(/[Aa]s expected/))
-    #expect(page.contains("<rect class=\"split\"") && page.contains("<i class=\"split\" style"))
+    #expect(page.contains(/rect class=\S{1,9}split/) && page.contains(/;i class=\S{1,9}split/))
   }
 
   @Test func aRunWithoutHarmIsGreen() throws {
@@ -37,7 +37,7 @@ import Testing
 
   @Test func lostServiceIsYellow() throws {
     let page = try page(["strategy={kind: raft}"])
-    #expect(page.contains("class=\"lead unknown\"") && page.contains(": lost service</summary>"))
+    #expect(page.contains("badge open\">! ") && page.contains(": lost service</summary>"))
     #expect(!page.contains("lead holds"))
   }
 
@@ -51,7 +51,7 @@ import Testing
       Provenance(file: "t.yaml", [scenario], seed: 1, seeds: 3) { _ in "again" })
     let links = page.matches(of: /class="lossy" href="#([a-z0-9-]+)"/).map(\.1)
     #expect(links.count == 3 && links.allSatisfy { page.contains("id=\"\($0)\"") })
-    #expect(page.contains("<span>isolate</span>") && page.contains("class=\"lead violated\""))
+    #expect(page.contains("<span>isolate</span>") && !page.contains("lead holds"))
   }
 
   @Test func highlightsOnlyAddEscapes() {

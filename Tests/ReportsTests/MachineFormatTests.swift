@@ -141,12 +141,14 @@ import Testing
     let text = made.report.markdown(made.source)
     #expect(
       text.hasPrefix("# a\\|b: 4 runs\n\n")
-        && text.contains("2 of 4 runs failed. 4 of 4 runs missed a requirement."))
+        && text.contains("**FAILED: one, two had an unexpected result"))
     let rows = text.split(separator: "\n").filter {
       $0.hasPrefix("| one, two |") || $0.hasPrefix("| sets |")
     }
     #expect(rows.count == 2 && rows.first?.hasPrefix("| one, two | ✓ |") == true)
-    #expect(text.contains("one, two: linearizable failed in 2 of 2 runs. sets did not meet"))
+    #expect(
+      text.contains("one, two: linearizable failed in 2 of 2 runs.")
+        && text.contains("sets missed "))
     #expect(text.contains("splitbrain run t.yaml --variant one, two --seed 1\n```"))
   }
 

@@ -214,7 +214,7 @@ import Testing
 
   @Test func withoutACPULimitTheSimulatorGivesALowerBound() throws {
     let result = try search(Self.server, ["machine.cpu=0s"], mostRequests: 1_000)
-    #expect(MaxRateReport(name: "t", [result], seeds: [2]).text().contains("at least 1,000/s"))
+    #expect(MaxRateReport(name: "t", [result], seeds: [2]).text().contains("at least 5,000/s"))
   }
 
   /// Van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004, figure 4b.

@@ -37,13 +37,13 @@ import Testing
     let isMissed = status == .violated
     let escaped = name.replacing("<", with: "&lt;")
     let reports: [(text: String, part: String)] = [
-      (RunReport([(run, nil)], replay: "again").text(), "async-primary: \(outcome)\n"),
-      (RunReport.details(of: run, replay: "again"), "  \(outcome)\n"),
+      (RunReport([(run, nil)], replay: "again").text(), name),
+      (RunReport.details(of: run, replay: "again"), "async-primary: \(outcome)\n"),
       (RunReport([(run, nil)], replay: "again").html(), ": \(outcome)</summary>"),
       (JSONReport.object(run).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.json(planned: 1).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.text(replay: "again"), "replay: again --seed 1"),
-      (sweep.markdown(source), "- t: requirement \(name.replacing("<", with: "\\<")): met in 0"),
+      (sweep.markdown(source), "- requirement \(name.replacing("<", with: "\\<")): met in 0"),
       (sweep.csv, name),
       (sweep.metrics, "requirement=\"\(name)\",verdict=\"\(status)\"} 1"),
       (sweep.html(source), "requirement \(escaped)"),
@@ -73,8 +73,7 @@ import Testing
     let page = RunReport([(run, nil)], replay: "again").html(
       try RunFigures(repeating: [(run, scenario)]))
     let parts = [
-      "class=\"scorecard\"", "<h2>Timeline", "class=\"injected\" style=\"left:50%;right:25%;",
-      "<i class=\"down\" style", "<h2>Regions", "<summary>Metrics", "<summary>Requirements",
+      "class=\"lead", "class=\"scorecard\"", "<div id=\"view\"", "<summary>Metrics",
     ]
     let positions = parts.compactMap { page.firstRange(of: $0)?.lowerBound }
     #expect(positions.count == parts.count && positions == positions.sorted())
@@ -118,7 +117,7 @@ import Testing
       along: Axis("workload.rate=5/s,100/s", count: 2, isLinear: false))
     curve.comparison.run(.forDecisions, threads: 1)
     let report = CurveReport(curve, file: "t.yaml").document().text(TextStyle(showsDetails: true))
-    #expect(report.contains("at every value") == passes, "\(report)")
+    #expect(report.contains("OK: 1 of 1 design met every rule") == passes, "\(report)")
     #expect(report.contains("Clients are added"))
   }
 

@@ -101,7 +101,7 @@ import Testing
       }
     }
     #expect(charts.last?.contains(">-300</text>") == true)
-    #expect(page.contains("<li data-during=\"1 2\">Partitioned: a ↔ b</li>"))
+    #expect(page.contains(/data-during=\S{1,9}1 2\S{1,14}Partitioned: a ↔ b/))
   }
 
   @Test(.fullOnly) func aPageOfAHundredThousandOperationsIsUnderFiveMegabytes() throws {

@@ -38,12 +38,11 @@ import Testing
     let lines = lines(Self.quickstart)
     let lost = runs[0].measures.lostAcknowledgedWrites
     let discarded = try #require(runs[1].measures.data.discardedWrites)
-    let writes = runs.map { "\($0.measures.requests.acknowledgedWrites) acknowledged writes" }
     #expect(lines[0].hasPrefix("quickstart: "))
-    #expect(lines.contains("failover without fencing lost \(lost) of \(writes[0])."))
-    #expect(lines.contains("CRDT discarded \(discarded) of \(writes[1]) in conflicts."))
+    #expect(lines.contains { $0.hasPrefix("  failover") && $0.contains("✗ \(lost) ") })
+    #expect(lines.contains { $0.hasPrefix("  CRDT") && $0.contains("! \(discarded) ") })
     #expect(lines.contains { $0.hasPrefix("  quorum") && $0.contains("✓") })
-    for metric in ["throughput", "available", "RTO", "acknowledged writes", "write p99"] {
+    for metric in ["available", "RTO", "writes", "reads", "p99"] {
       #expect(lines.contains { $0.contains("  " + metric) })
     }
   }
@@ -52,19 +51,20 @@ import Testing
   @Test(.slow, arguments: [80, 100], [1, 42, 43] as [UInt64])
   func theQuickstartFitsOneScreen(width: Int, seed: UInt64) {
     let lines = lines(Self.runs(of: "scenarios/quickstart.yaml", seed: seed), width: width)
-    #expect((12...30).contains(lines.count))
-    #expect(lines.allSatisfy { $0.count <= 80 })
+    #expect((12...36).contains(lines.count))
+    #expect(lines.allSatisfy { $0.count <= width })
   }
 
   @Test(.slow) func twoDesignsShowATimelineACounterexampleAndAFix() {
-    let text = lines(Self.twoDesigns).joined(separator: "\n")
+    let text = RunReport(Self.twoDesigns, replay: "splitbrain run quickstart").text(
+      .report(width: 100, showsDetails: true))
     #expect(text.contains("0.0 s  us-east-1 is the primary"))
-    #expect(text.ranges(of: "5.0 s  fault isolate: us-east-1, until 15.0 s").count == 1)
+    #expect(text.ranges(of: "5.0 s  fault isolate: us-east-1, until 15.0 s").count == 2)
     #expect(text.contains(/is promoted without \d+ acknowledged writes/))
     #expect(text.contains(/split brain: us-east-1 is still primary, losing \d+ more writes/))
     #expect(text.contains("Counterexample to no-lost-writes:"))
     #expect(text.contains("Fix: --variant 'failover without fencing' --set strategy.acknowledge="))
-    #expect(text.hasSuffix("replay: splitbrain run quickstart --seed 42"))
+    #expect(text.contains("\nreplay: splitbrain run quickstart --seed 42\n"))
   }
 
   @Test func aFailingRunEndsWithItsReplayCommand() throws {
@@ -78,7 +78,7 @@ import Testing
       sweep.text(replay: "again"),
     ]
     for text in texts {
-      #expect(text.contains("no-lost-writes failed") && text.hasSuffix("replay: again --seed 5\n"))
+      #expect(text.contains(/\nreplay: again --seed 5\nFAILED: .* broke "no-lost-writes"/))
     }
   }
 

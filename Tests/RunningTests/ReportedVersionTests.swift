@@ -42,7 +42,7 @@ import Testing
       run.checks.filter { $0.name != "versions" }.map { "\($0.name) \($0.verdict.validity)" }
     }
     #expect(verdicts(run) == verdicts(seen), "as for who sees no versions at all")
-    let text = RunReport.details(of: run, replay: "x")
+    let text = RunReport.details(of: run, replay: "x").replacing(/\s+/, with: " ")
     #expect(text.contains("the version order is invalid (\(anomaly)), so only "))
     #expect(JSONReport.object(run).line.contains(#""name":"versions","verdict":"violated""#))
   }

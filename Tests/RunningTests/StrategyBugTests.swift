@@ -57,7 +57,7 @@ import Testing
     #expect(run.verdict == .unknown, "never a pass, and no verdict on the design")
     let complaint = try #require(run.complaints.first)
     #expect(complaint.hasPrefix("bug in strategy careless: slips, seed 7, region "))
-    #expect(RunReport.details(of: run, replay: "x").contains(complaint))
+    #expect(RunReport.details(of: run, replay: "x").replacing(/\s+/, with: " ").contains(complaint))
     #expect(JSONReport.object(run).line.contains(#""complaints":["bug in strategy careless"#))
     #expect(run.defects.isEmpty, "\(run.defects)")
     let twin = try self.run(slip, .memory)

@@ -15,7 +15,7 @@ struct HelpPage {
 
   /// Returns the help of a program and of its subcommands. The shell expands the program's path.
   static func pages(of program: String, below command: [String] = []) -> [HelpPage] {
-    let line = "COLUMNS=10000 \"\(program)\" \(command.joined(separator: " ")) --help"
+    let line = "COLUMNS=10000 \"\(program)\" help \(command.joined(separator: " "))"
     let lines = ((try? Tool.shell(line).output) ?? "").components(separatedBy: "\n")
     let subcommands = lines.drop { !$0.hasSuffix("SUBCOMMANDS:") }
       .prefix { !$0.hasPrefix("  See ") }.filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") }
@@ -58,6 +58,7 @@ struct HelpPage {
         " shrink "*) "$tool" "$@" --runs 5 ;;
         " explore "*" --walks "*) "$tool" "$@" --programs 2 ;;
         " sweep "* | *" --seeds "*) "$tool" "$@" --seeds 2 ;;
+        " run scenario.yaml "*) "$tool" "$@" --format json; [ $? -le 1 ] ;;
         *) "$tool" "$@" ;;
       esac
     }
@@ -65,7 +66,9 @@ struct HelpPage {
 
   /// Returns the command that creates an input file, for examples that assume it exists.
   private static func setup(for file: String) -> String? {
-    if ["scenario.yaml", "my.yaml"].contains(file) { return "splitbrain init \(file)" }
+    if ["scenario.yaml", "my.yaml"].contains(file) {
+      return "splitbrain init \(file) --template starter"
+    }
     if file == "plan.json" {
       let plan = "Tests/ImportingTests/Plans/aurora-global-accelerator.json"
       return "cp '\(Repository.root.path)/\(plan)' plan.json"

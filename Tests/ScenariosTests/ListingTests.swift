@@ -32,7 +32,7 @@ import Testing
     #expect(titles.count >= 5 && titles.contains("write p99"))
     let terms = [
       "lost", "discarded", "lost updates", "updates lost", "never", "harm", "scorecard",
-      "lost service", "gap", "fix", "own promises", "unique-constraints", "converged", "✗",
+      "lost service", "gap", "fix", "built-in rules", "unique-constraints", "converged", "✗",
     ]
     let spellings = (titles + terms).flatMap { [$0, $0.lowercased(), $0.uppercased()] }
     #expect(spellings.filter { listing.explanation(of: $0) == nil } == [])

@@ -35,7 +35,8 @@ import Testing
     #expect(Sample(run).verdict(on: "rows") == nil, "it is no guarantee")
     #expect(JSONReport.object(run).line.contains("\"rows\":\(run.history.count)"))
     #expect(
-      RunReport.details(of: run, replay: "").contains("  rows          \(run.history.count)\n"))
+      RunReport.details(of: run, replay: "").replacing(/[ ]+/, with: " ").contains(
+        "\n rows \(run.history.count)\n"))
     var sweep = SweepReport(keepsSamples: true)
     sweep.add(run)
     #expect(sweep.csv.contains("rows (count)") && sweep.metrics.contains("splitbrain_rows{"))

@@ -241,7 +241,7 @@ import Testing
     for seed in 1...3 as ClosedRange<UInt64> {
       report.add(try runScenario(Self.text(Self.there, back: Self.back), seed: seed))
     }
-    let table = report.text(replay: "x")
+    let table = report.text(replay: "x", TextStyle(showsDetails: true))
     #expect(table.contains("runbook, since the fault"))
     #expect(
       table.split(separator: "\n").contains { $0.contains("2 fail-over") && $0.contains("3 of 3") })
@@ -249,5 +249,7 @@ import Testing
 }
 
 private enum RunbookReportText {
-  static func of(_ run: Run) -> String { RunReport.details(of: run, replay: "x") }
+  static func of(_ run: Run) -> String {
+    RunReport.details(of: run, replay: "x").replacing(/\s+/, with: " ")
+  }
 }

@@ -34,7 +34,7 @@ import Traffic
     func line(_ start: String) throws -> String {
       try #require(lines.first { $0.hasPrefix(start) }, "\(start)")
     }
-    #expect(try line("  location      london  8 clients  ").contains("downtime"))
+    #expect(try line("  london  ").contains(/london +8\b/))
     #expect(try line("  failover      us-east-1: {at: 20s, outage: us-east-1} at 20.0 s") != "")
     #expect(
       try line("    forever      2 clients moved: 50 % never, 95 % never, 100 % never; 2 never")

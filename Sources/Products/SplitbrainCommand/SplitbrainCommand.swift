@@ -11,6 +11,10 @@ public struct SplitbrainCommand: ParsableCommand {
   public static let configuration = CommandConfiguration(
     commandName: "splitbrain",
     abstract: "Test multi-region replication designs against partitions and outages.",
+    discussion: """
+      The same scenario and seed always produce the same run. The program splitbrain-live runs a \
+      scenario, or your own tests, on real PostgreSQL or etcd servers.
+      """,
     version: ToolVersion.text,
     groupedSubcommands: [
       CommandGroup(
@@ -70,7 +74,7 @@ public struct SplitbrainCommand: ParsableCommand {
 
       Look it up
         explain NAME    Define any word in a report or a scenario
-        help COMMAND    Show a command's options
+        help [COMMAND]  List all commands, or show the options of one
         --version       Show the version
 
       \(more.joined(separator: "\n"))
@@ -177,7 +181,8 @@ public struct SplitbrainCommand: ParsableCommand {
     switch exitCode(for: error) {
     case .success:
       let message = fullMessage(for: error)
-      Terminal.out((message == helpMessage() ? overview : message) + "\n")
+      let showsOverview: Bool = message == helpMessage() && CommandLine.arguments.last != "help"
+      Terminal.out((showsOverview ? overview : message) + "\n")
     case .validationFailure:
       Terminal.error(fullMessage(for: error))
       exit(withError: Status.badUsage)

@@ -16,7 +16,7 @@ struct RunCommand: ParsableCommand {
         splitbrain run quickstart
         splitbrain run quickstart --seeds 20
         splitbrain run quickstart --html report.html
-        splitbrain run scenario.yaml --variant quorum --set strategy.r=1
+        splitbrain run scenario.yaml --set duration=20s --set network.scale=2
 
       Exit status: 0 if all rules, guarantees and expectations hold; 1 if one is violated, if a \
       short search finds a conflict, or if no design meets the requirements; 2 if a check is \

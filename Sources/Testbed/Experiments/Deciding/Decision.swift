@@ -39,7 +39,7 @@ public struct Decision: Sendable {
           default:
             Flaw(
               kind: .breaksInvariant,
-              text: "breaks the invariant '\(conflict.check)' \(conflict.condition)")
+              text: "breaks the rule '\(conflict.check)' \(conflict.condition)")
           }
         }
     }

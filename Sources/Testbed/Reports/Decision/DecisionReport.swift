@@ -56,6 +56,7 @@ package struct DecisionReport {
       [matrix.section(opening == nil ? .main : .detail)], Array(charts.prefix(1)),
       [
         .init("", .main, [.gap, .list(facts)]).ranked(2), opening?.caveats ?? .init("", .main, []),
+        opening?.findings ?? .init("", .main, []),
         reasons("Inconclusive", decision.open).ranked(1),
         reasons("Ruled out", decision.ruledOut).ranked(1),
         DesignParts.section(of: decision.ordered.map(\.candidate), hasCharts ? .main : .detail),

@@ -10,7 +10,7 @@ package struct Conclusion {
   private let reasons: [String]
   /// The options that show more, such as `--details`.
   private var options: String = ""
-  /// Whether the report shows harm to the data. A pass is then not green.
+  /// Whether the report shows harm. A pass is then not green.
   var showsHarm: Bool = false
 
   /// The verdict whose colour it has.

@@ -121,13 +121,19 @@ package struct SavedRun: Decodable, Sendable {
     ]
     let note =
       "This page has no charts, because this build could not repeat the run quickly from its scenario file. For the charts, add --html FILE to its replay command."
+    let scorecard: ScoreTable = ScoreTable(scenario ?? name, [score])
+    var findings: Document.Section = scorecard.findings
+    findings.prominence = .main
     var document = Document(
       title: [scenario ?? name, seed.map { "seed \($0)" }].compactMap(\.self).joined(
         separator: ", "),
       headline: problems.compactMap(\.self).joined(separator: " "), verdict: score.overallVerdict,
-      sections: [Document.Section("Saved report", .main, [.note(note), .code([report])])] + more,
+      sections: [
+        scorecard.caveats, findings,
+        Document.Section("Saved report", .main, [.note(note), .code([report])]),
+      ] + more,
       scope: name)
-    document.scorecard = ScoreTable(scenario ?? name, [score])
+    document.scorecard = scorecard
     return document.html
   }
 }

@@ -112,12 +112,8 @@ struct DesignChapter {
     return .figure(lines, "<ol class=\"events\">\(items)</ol>")
   }
 
-  /// What became of the calls, and which product ran them.
-  private var calls: [Document.Block] {
-    let preset: [Document.Block] =
-      run.preset.map { [.paragraph($0.line)] + $0.preset.notes.map(Document.Block.note) } ?? []
-    return [.list(SQLReport(run).summary)] + preset
-  }
+  /// What became of the calls.
+  private var calls: [Document.Block] { [.list(SQLReport(run).summary)] }
 
   // MARK: The details
 
@@ -137,7 +133,8 @@ struct DesignChapter {
     let traces: [Document.Block] = run.complaints.map { $0.parts(separatedBy: "\n") }
       .filter { $0.count > 1 }.map { .code($0.dropFirst().map { Escape.terminal($0) }) }
     let parts: [[Document.Block]] = [
-      hasStory ? [] : [timeline] + calls, [.list(checks), .list(run.requirementLines)], others,
+      hasStory ? [] : [timeline] + calls,
+      [.list(run.preset?.preset.notes ?? []), .list(checks), .list(run.requirementLines)], others,
       conflicts,
       traces, SQLReport(run).details, RunFacts(run, width: width).blocks, [.html(figures)],
     ]

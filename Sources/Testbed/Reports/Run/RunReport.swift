@@ -82,6 +82,9 @@ package struct RunReport {
     let featured: Int = ScoreTable(runs).featuredDesign
     var sections: [Document.Section] = figures?.opening(featured: featured) ?? []
     sections += [Document.Section("", .main, [.list(problems)]), scorecard.caveats]
+    // A preset's label says how far its model can be trusted.
+    let presets: [String] = runs.compactMap(\.preset?.line).distinct
+    sections.append(Document.Section("", .main, [.list(presets)]).ranked(Rank.events))
     let hasView: Bool = figures?.hasViews ?? true
     let chapters: [DesignChapter] = runs.map { DesignChapter($0, in: scorecard, width: width) }
     sections += chapters[featured].story(hasView ? .summary : .main, isOnlyDesign: runs.count == 1)
@@ -112,10 +115,7 @@ package struct RunReport {
       let score: DesignScore = DesignScore(run)
       let prefix: String = runs.count == 1 ? "" : "\(run.designName): "
       let own: [String] = run.obstacles.map { prefix + $0 }
-      // The scorecard's percentile can be within the limit, because it omits these requests.
-      let unanswered: [String] = run.requirementResults.compactMap(\.finding.unanswered).prefix(1)
-        .map { "Of the requests of \(run.designName), \($0)." }
-      return score.unmetLimits.map(\.sentence) + unanswered + own
+      return score.unmetLimits.map(\.sentence) + own
     }
   }
 

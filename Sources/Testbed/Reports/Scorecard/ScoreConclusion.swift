@@ -14,7 +14,7 @@ extension ScoreTable {
       own.isEmpty
       ? Conclusion(.unknown, because: "no run finished")
       : status == .holds ? passed(own) : notPassed(status, own)
-    conclusion.showsHarm = own.contains { harms(of: $0).contains { $0.kind != .lostService } }
+    conclusion.showsHarm = own.contains { !harms(of: $0).isEmpty }
     return conclusion.pointing(to: "--details, --html FILE")
   }
 

@@ -83,9 +83,8 @@ extension ScoreTable {
       }
     let tables: [[[Cell]]] = chosen.map { rows(of: $0.columns, $0.layout, width: width) }
     let names: [String] = chosen[0].omitted.map { "\"\($0)\"" }
-    let held: [String] =
-      names.isEmpty
-      ? [] : ["✓ in every design: \(Phrase.list(names, most: 2))".oneLine.cut(to: width)]
+    let sentence: String = "✓ in every design: \(Phrase.list(names, most: 2))".oneLine
+    let held: [String] = names.isEmpty ? [] : TextTable.broken(sentence, width: width, indent: 2)
     let lines = Array(
       tables.map { rows in
         TextTable.lines(rows.map { $0.map(\.text) }, width: width) {

@@ -56,7 +56,7 @@ package struct SweepReport {
         }
         return BrokenAssumption(rawValue: text)?.isFromFault == false
           ? "an assumption was broken in \(share(count)), which excuses no rule: \(text)"
-          : "\(share(count)) do not count, because \(text)"
+          : "\(share(count)) \(count == 1 ? "does" : "do") not count, because \(text)"
       }
     }
   }
