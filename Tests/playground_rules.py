@@ -80,7 +80,7 @@ def first_screen(page: Page, expect: Expect) -> None:
 
 def collision(page: Page, expect: Expect, printed: str) -> None:
     """`printed` is the report of `run` on the same design."""
-    calls = re.findall(r"T\d = (\w+)\(.*?(o=\d+)\), in (\S+) at (\S+) s", printed)
+    calls = re.findall(r"T\d = (\w+)\(.*?(o=\d+)\), from (\S+) at (\S+) s", printed)
     cards = page.texts(".call")
     is_same = len(cards) == len(calls) == 2 and all(
         part in card for card, call in zip(cards, calls, strict=True) for part in call
@@ -236,7 +236,7 @@ def decision(page: Page, expect: Expect) -> None:
 
 def check(driver: WebDriver, tool: str, work: Path, expect: Expect) -> None:
     shutil.copy(FIXTURES / "catering.yaml", work)
-    command = [tool, "run", "catering.yaml", "--variant", "crdt"]
+    command = [tool, "run", "catering.yaml", "--variant", "crdt", "--details"]
     printed = subprocess.run(command, cwd=work, capture_output=True, text=True).stdout
     with served(tool, work, "catering.yaml") as address:
         page = Page(driver, address)

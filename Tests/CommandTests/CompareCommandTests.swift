@@ -75,7 +75,7 @@ import Testing
     let result = try Tool.run(
       "compare", path, "--strategies", "crdt,raft", "--seeds", "1")
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains(/seed 1\n[^$]*\n  crdt .*\n  raft /))
+    #expect(result.output.contains(/seed 1\n[^$]*\n  crdt .*\n  raft\s/))
     let wrong = try Tool.run("compare", path, "--strategies", "crdt,rift")
     #expect(wrong.status == 65)
     #expect(wrong.errors.contains("'rift' is not a strategy; did you mean 'raft'?"))

@@ -56,7 +56,7 @@ import Testing
     }
     if words[0] == "decide" { #expect(page.contains("against inter-region latency</figcaption>")) }
     guard ["run", "results"].contains(words[0]) else { return }
-    #expect(page.contains(/"lead violated">FAILED: /))
+    #expect(page.contains(/"lead violated">FAILED:/))
     #expect(page.contains("<summary>Failures"))
     #expect(page.contains(/--variant '[^']*' --seed 2<\/pre>/))
   }

@@ -227,7 +227,8 @@ import Testing
     let scorecard = try #require(
       result.output.firstMatch(of: /(?s).*?\n\n.*broke[^\n]*/), "\(result.errors)"
     ).0
-    for line in scorecard.split(separator: "\n") {
+    // A word that is wider than a line stays whole.
+    for line in scorecard.split(separator: "\n") where line.split(separator: " ").count > 1 {
       #expect(line.count + line.count { "規則".contains($0) } <= 80, "\(line)")
     }
     #expect(scorecard.matches(of: /✗ value 6/).count == 12 && scorecard.contains(" name A\n"))

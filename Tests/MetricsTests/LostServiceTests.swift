@@ -75,7 +75,8 @@ import Testing
     for cells in [/never\s0\ss/, /never\s[34]\.\d\d\ss/, /never\s✗\snever/] {
       #expect(text.contains(cells), "\(text)")
     }
-    #expect(text.matches(of: /1 of 3 clients never recovered/).count == 1)
+    let findings = try #require(text.firstMatch(of: /Findings (.*?) Metrics/)).1
+    #expect(findings.matches(of: /1 of 3 clients never recovered/).count == 1)
     #expect(text.contains("none never recovered.") && !text.contains("local never"))
   }
 

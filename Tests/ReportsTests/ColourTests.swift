@@ -37,7 +37,7 @@ import Testing
 
   @Test func lostServiceIsYellow() throws {
     let page = try page(["strategy={kind: raft}"])
-    #expect(page.contains("badge open\">! ") && page.contains(": lost service</summary>"))
+    #expect(page.contains("badge open") && page.contains(": lost service</summary>"))
     #expect(!page.contains("lead holds"))
   }
 

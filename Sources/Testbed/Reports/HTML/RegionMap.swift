@@ -81,10 +81,14 @@ struct RegionMap {
   }
 
   private var figure: Markup {
-    """
-    <figure class="board">\(drawing(role: "img"))\
-    <figcaption>The regions of \(run.designName) at the slider's time.</figcaption></figure>
-    """
+    // Assets/play-messages.js finds each region's box by these.
+    let corners: [Markup] = centres.enumerated().map { index, centre in
+      "<rect x=\"\(centre.x - 72)\" y=\"\(centre.y - 30)\" data-region=\"\(index)\"></rect>"
+    }
+    return """
+      <figure class="board">\(drawing(role: "img", regions: corners))\
+      <figcaption>The regions of \(run.designName) at the slider's time.</figcaption></figure>
+      """
   }
 
   private var editableFigure: Markup {

@@ -82,7 +82,9 @@ extension DesignScore {
     let text: String? = Self.text(of: spread(.availability), .availability, form)
     guard lostService != nil || tied.count > 0 else { return Document.Cell(text ?? "-") }
     if endlessLosses.runs > 0 { return Document.Cell("✗ \(text ?? "to the end")", .violated) }
-    guard let text else { return Document.Cell(MetricText.unmeasured) }
+    guard let text else {
+      return Document.Cell(MetricText.unmeasured, Harm.Kind.lostService.severity)
+    }
     return Document.Cell("! \(text)", Harm.Kind.lostService.severity)
   }
 

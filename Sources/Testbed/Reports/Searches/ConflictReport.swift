@@ -84,8 +84,12 @@ package struct ConflictReport {
 
   /// The sentences, without the table and the scripts.
   var markup: Markup {
-    search.conflicts.map { Document.Cell(Self.sentence($0.replayed), .violated).lead }.joined()
-      + .paragraph((advice + gaps + reach + functions + scope).joined(separator: " "))
+    let names: [String] = search.toCoordinate
+    let involved: [String] = names.isEmpty ? [] : ["The conflicts involve \(Phrase.list(names))."]
+    let sentences: [[String]] = [involved, advice, gaps, reach, functions, scope]
+    return search.conflicts.map { Document.Cell(Self.sentence($0.replayed), .violated).lead }
+      .joined()
+      + .paragraph(sentences.joined().joined(separator: " "))
   }
 
   static func sentence(_ conflict: ReplayedConflict) -> String {

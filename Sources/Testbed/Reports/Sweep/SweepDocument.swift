@@ -73,7 +73,12 @@ extension SweepReport {
     let parts: [[Document.Section]] = [
       seeds?.grid ?? [], [Document.Section("", .main, [.list(problems)])],
       failure ?? [harm.ranked(1)], [scorecard.caveats.ranked(failure == nil ? 0 : 2)],
-      [Document.Section("", .main, [.list(finished.flatMap(\.excuses))]).ranked(2)],
+      [
+        Document.Section(
+          "", .main,
+          [.list(finished.compactMap(\.preset?.line).distinct + finished.flatMap(\.excuses))]
+        ).ranked(2)
+      ],
       finished.map(\.runbookSection), [scorecard.unforbiddenHarm, scorecard.findings],
       seeds?.failures ?? [],
       finished.map(\.checks), more, seeds?.distributions ?? [],
@@ -154,7 +159,6 @@ extension SweepReport.Group {
       "\(title): strategy \(strategy), \(Phrase.count(runs, "seed")), \(Phrase.count(operations, "operation"))",
       .detail,
       [
-        .paragraph(preset?.line ?? ""),
         .table(head: ["check", "holds", "violated", "unknown", "expectation"], rows: cells),
         .list(failures + requirementNotes), .note(unjudged ?? ""),
       ] + reasons)
