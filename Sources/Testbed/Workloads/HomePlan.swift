@@ -27,6 +27,18 @@ package struct HomePlan: Sendable {
   /// The homes that the scenario states, by the text of their key.
   private var stated: [String: Region.ID] = [:]
   private let topology: Topology
+  /// For each target, how often all tries of `draw` have missed it. It is nil once a draw has hit it.
+  private var misses: [Target: Int?] = [:]
+
+  /// What `local` asks of one draw.
+  private struct Target: Hashable {
+    let kind: Int
+    let region: Region.ID
+    let isLocal: Bool
+  }
+
+  /// A target that this many draws have missed, and none has hit, is out of reach.
+  private static let mostMisses: Int = 8
 
   /// Reads `homes: {by: {transfer: payer}, local: 90%, failover: 30s}`.
   package init(_ options: inout Options, witness: Region.ID? = nil) {
@@ -133,16 +145,25 @@ package struct HomePlan: Sendable {
   }
 
   /// Repeats a draw until its home is the client's region, or is not, as `local` asks.
-  package func draw<Drawn>(
-    for region: Region.ID, _ random: inout Random,
+  ///
+  /// - Parameter kind: Tells apart the draws whose keys differ, such as those of two transactions.
+  package mutating func draw<Drawn>(
+    for region: Region.ID, kind: Int = 0, _ random: inout Random,
     _ draw: (inout Random) -> (Drawn, home: Region.ID?)
   ) -> (Drawn, home: Region.ID?) {
     var drawn: (Drawn, home: Region.ID?) = draw(&random)
     guard let local, drawn.home != nil else { return drawn }
-    let isLocal: Bool = random.chance(local)
-    // Some keys have no value with such a home.
-    for _ in 0..<64 * regions.count where (drawn.home == region) != isLocal {
+    let target: Target = Target(kind: kind, region: region, isLocal: random.chance(local))
+    var isHit: Bool { (drawn.home == region) == target.isLocal }
+    let missed: Int? = misses[target, default: 0]
+    // A region can be the home of no key.
+    let tries: Int = missed == Self.mostMisses ? 0 : 64 * regions.count
+    for _ in 0..<tries {
+      if isHit { break }
       drawn = draw(&random)
+    }
+    if let missed {
+      misses.updateValue(isHit ? nil : min(missed + 1, Self.mostMisses), forKey: target)
     }
     return drawn
   }
@@ -155,16 +176,16 @@ package struct HomePlan: Sendable {
   /// Draws the next operation of a workload other than SQL. A draw that is not used leaves no trace in the workload.
   ///
   /// - Parameter region: The client's region.
-  package func next(
+  package mutating func next(
     of workload: inout any Workload, for client: Int, in region: Region.ID,
     _ supports: (Operation) -> Bool,
     _ random: inout Random
   ) -> Intent {
     guard local != nil else { return workload.next(for: client, supports, &random) }
-    let ((intent, after), _) = draw(for: region, &random) { [workload] random in
+    let ((intent, after), _) = draw(for: region, &random) { [workload, plan = self] random in
       var trial: any Workload = workload
       let intent: Intent = trial.next(for: client, supports, &random)
-      return ((intent, trial), home(of: intent))
+      return ((intent, trial), plan.home(of: intent))
     }
     workload = after
     return intent

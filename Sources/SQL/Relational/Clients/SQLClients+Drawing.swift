@@ -41,9 +41,10 @@ extension SQLClients {
     let owner: Int = owner(of: client)
     let drawn: ([Datum], home: Region.ID?)
     // `routing` lists only the clients of the load, and not the extra clients that a script adds.
-    if let routing, owner < routing.clients.count {
+    if var routing, owner < routing.clients.count {
       // With `homes.local`, this draws several candidates to find a suitable home.
-      drawn = routing.homes.draw(for: routing.clients[owner], &random, candidate)
+      drawn = routing.homes.draw(for: routing.clients[owner], kind: entry, &random, candidate)
+      if routing.homes.local != nil { self.routing = routing }
     } else {
       drawn = candidate(&random)
     }

@@ -19,7 +19,7 @@ struct LoadGenerator {
   var arrivalDelay: Duration
   var poolSizing: ConnectionPools.Sizing
   /// The homes of a workload other than SQL, and whether its operations run there.
-  private let keyHomes: HomePlan?
+  private var keyHomes: HomePlan?
   private let relaysKeys: Bool
   /// Nil unless requests have pauses or several transactions.
   var requests: RequestDriver?
@@ -276,9 +276,11 @@ struct LoadGenerator {
       streams[owner] = random
     }
     guard requests == nil else { return beginRequest(client, intendedAt: intendedAt, &world) }
+    var homes: HomePlan? = keyHomes
+    defer { if homes?.local != nil { keyHomes = homes } }
     var intent: Intent =
       turn?.step.flatMap { self.intent(of: $0) }
-      ?? keyHomes?.next(
+      ?? homes?.next(
         of: &workload, for: number, in: clients.ownRegion(of: client), supports, &streams[owner])
       ?? workload.next(for: number, supports, &streams[owner])
     if relaysKeys { intent.home = keyHomes?.home(of: intent) }

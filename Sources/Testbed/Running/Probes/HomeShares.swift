@@ -42,12 +42,13 @@ struct HomeShares {
     var random: Random = Random(seed: 0, stream: "homes")
     let regions: [Region.ID] = scenario.clientRegions
     let alike: [Region.ID] = Self.undisturbedHomes(scenario, measured)
+    var keyHomes: HomePlan? = scenario.keyHomes
     for client in callers where client < regions.count {
       var intent: Intent =
-        scenario.keyHomes?.next(
+        keyHomes?.next(
           of: &workload, for: client, in: regions[client], { _ in true }, &random)
         ?? workload.next(for: client, { _ in true }, &random)
-      if let homes = scenario.keyHomes { intent.home = homes.home(of: intent) }
+      if let keyHomes { intent.home = keyHomes.home(of: intent) }
       if let home = intent.home, alike.contains(home) { intent.home = alike[0] }
       let first: Operation = intent.procedure.begin()
       let reads: Int =
