@@ -84,6 +84,35 @@ import Testing
     #expect(remedy.changes.map(\.path) == ["homes", "workload.transactions.0.sql"])
   }
 
+  /// Two refunds of 40 are legal, so an index on the payment is no repair.
+  @Test(.slow, arguments: [2, 500]) func aRepairAllowsEverySerialCall(payments: Int) throws {
+    let yaml = """
+      regions: [a]
+      strategy: {preset: postgres-streaming}
+      duration: 3s
+      workload:
+        kind: sql
+        dialect: postgresql
+        isolation: repeatable-read
+        schema: |
+          CREATE TABLE payments (id integer PRIMARY KEY, cents integer NOT NULL);
+          CREATE TABLE refunds (id uuid PRIMARY KEY, payment integer NOT NULL, cents integer NOT NULL);
+        data: INSERT INTO payments SELECT id, 100 FROM generate_series(1, \(payments)) id
+        transactions:
+          - name: refund
+            params: {id: uuid, p: {range: [1, \(payments)]}, c: {choice: [40, 70]}}
+            sql: |
+              SELECT cents AS paid FROM payments WHERE id = :p FOR UPDATE;
+              SELECT coalesce(sum(cents), 0) AS done FROM refunds WHERE payment = :p;
+              ABORT IF :done + :c > :paid;
+              INSERT INTO refunds VALUES (:id, :p, :c);
+      invariants:
+        - sql: SELECT payment FROM refunds GROUP BY payment HAVING sum(cents) > 100
+      """
+    let remedy = try #require(Self.fix(of: yaml).search.remedy)
+    #expect(!remedy.changes.texts.joined().contains("UNIQUE"))
+  }
+
   @Test(.fullOnly) func aCounterOfWideNumbersCombinesWithARepair() throws {
     let views = RacyApplication.views
     var application = RacyApplication(

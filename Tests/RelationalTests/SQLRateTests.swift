@@ -45,6 +45,18 @@ import Testing
     (0.8 * expected...1.1 * expected).contains(rate ?? 0)
   }
 
+  /// The lock is busy too, but only because its holder waits for the core.
+  @Test(.slow) func aLockBehindAFullCoreIsNoBottleneck() throws {
+    let text = Self.table(
+      "UPDATE t SET n = n + 1 WHERE id = :k % 4", rows: "(0, 0), (1, 0), (2, 0), (3, 0)")
+    let scenario = try loadFirst(
+      "regions: [a]\nmachine: {cpu: 5ms}\nstrategy: {kind: async-primary}\n\(text)")
+    var effort = MaxRate.Effort()
+    (effort.requests, effort.mostRequests) = (1_000, 2_000)
+    let found = try MaxRate.search([Candidate(scenario)], seeds: [1], threads: 1, effort: effort)
+    #expect(found[0].allRegions.bottleneck == .cpu(region: "a"))
+  }
+
   /// A chain runs no SQL, so each of its servers needs the time for a write.
   @Test(.slow, arguments: strategies) func aBusyCore(strategy: String, running: Double, _: Double)
     throws

@@ -33,6 +33,8 @@ final class RepairJudge {
   private static let statementDelay: DesignChange = .setting(
     "workload.statement-delay", value: "10ms")
   private static let lengthsOfDrawnRuns: [Int] = [12, 60]
+  /// The number of serial runs that repeat the racing calls on their own keys.
+  private static let runsOnSameKeys: Int = 8
   /// The serial orders of five calls.
   private static let mostOrders: Int = 120
   private static let mostUnrelatedPairs: Int = 3
@@ -53,12 +55,26 @@ final class RepairJudge {
       (try? first.scenario.applying(hasStatements ? [Self.statementDelay] : [])) ?? first.scenario
     original = ScriptRunner(base)
     comparison = OutcomeComparison(application.database.tables)
-    for turns in [first.turns] + Self.lengthsOfDrawnRuns.map(drawnCalls) {
+    let onSameKeys: [[ClientTurn]] = (0..<Self.runsOnSameKeys).map { repetition($0, of: first) }
+    for turns in [first.turns] + onSameKeys + Self.lengthsOfDrawnRuns.map(drawnCalls) {
       guard let outcome = original.run(oneByOne: turns) else { continue }
       serialRuns.append((turns, outcome))
       let later: ScriptOutcome? = original.run(
         oneByOne: turns.map(\.withOtherRandomness), from: .milliseconds(1_500))
       if let later { comparison.learn(from: outcome, later) }
+    }
+  }
+
+  /// Returns the racing calls twice, with their keys and with other values of their other parameters.
+  ///
+  /// Drawn calls rarely share a key. Without these runs, a unique index could refuse a second refund that the application allows.
+  private func repetition(_ number: Int, of calls: RacingCalls) -> [ClientTurn] {
+    let racing: [NamedCall] = calls.turns[calls.racing].compactMap(\.call)
+    return (racing + racing).enumerated().map { position, call in
+      let keys: [String] = application.outline(of: call.name)?.keyVariables ?? []
+      var turn = ClientTurn(calling: call.name, [:], randomSeed: 100 * (number + 1) + position)
+      turn.call?.arguments = call.arguments.filter { keys.contains($0.name) }
+      return turn
     }
   }
 

@@ -23,6 +23,11 @@ package struct LoadPressure: Sendable {
   /// Where reads spend their CPU time, such as "us-east-1" or "each region". Nil if they spend none, and for SQL, whose reads differ in cost.
   package let readServers: String?
 
+  /// The region of the server with that utilization.
+  private let busiestRegion: String
+
+  /// From this utilization on, the holders of locks mostly wait for a core.
+  private static let fullCores: Double = 0.95
   /// From this utilization on, queues dominate latency.
   private static let saturation: Double = 0.8
   /// From this utilization on, about as large a share of a key's requests waits for its lock.
@@ -44,6 +49,7 @@ package struct LoadPressure: Sendable {
     }
     let busiest: Int = times.indices.max { times[$0].total < times[$1].total } ?? 0
     cpuPerRequest = times[busiest]
+    busiestRegion = topology.regions[busiest]
     utilization = min(
       1, rate * cpuPerRequest.total.seconds / Double(scenario.machine.processor.cores))
     ceiling = RateCeiling(recording, of: scenario, requests: requests)
@@ -97,6 +103,15 @@ package struct LoadPressure: Sendable {
     let waits = counts.count > 1 && hot?.p50 ?? 0 > usual && hottest?.value ?? 0 > 100
     let hasLocks = meters[1].servers.contains { $0.lockTime > .zero }
     hasOnlyMeteredLimits = isUnlimited && aborts == 0 && (hasLocks || !waits && waitsInSQL == 0)
+  }
+
+  /// Returns the cause of a limit. A lock is only a symptom if its holders wait for full cores.
+  package func cause(of limit: Bottleneck) -> Bottleneck {
+    switch limit {
+    case .locks where utilization >= Self.fullCores, .hotKey where utilization >= Self.fullCores:
+      .cpu(region: busiestRegion)
+    default: limit
+    }
   }
 
   /// Measures to the end of the run, because a replica does its work one replication lag after the

@@ -425,6 +425,9 @@ struct RateSearch {
     result.load = trials.filter { $0.rate == Self.rates[step] && $0.failure == nil }
       .compactMap(\.load).max { $0.queue.span < $1.queue.span }
     result.failedTrial = failure.isLimit ? nil : failed
+    if let pressure = (failed?.load ?? result.load)?.pressure {
+      result.bottleneck = result.bottleneck.map(pressure.cause)
+    }
     result.isLowerBound = failure.isLimit || test.scenario.autoscales
     // A limit without a meter would have to be simulated.
     if failure.isLimit, highestByResources.isFinite, let pressure = result.load?.pressure,

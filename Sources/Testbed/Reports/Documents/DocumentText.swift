@@ -192,7 +192,7 @@ extension Document.Block {
 
 extension String {
   /// Cuts each UUID to its first four digits. Those that a search makes up start with zeros, so they keep their last four.
-  fileprivate var withShortUUIDs: String {
+  var withShortUUIDs: String {
     replacing(/([0-9a-f]{4})[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{8}([0-9a-f]{4})/) {
       $0.1 == "0000" ? "…\($0.2)" : "\($0.1)…"
     }

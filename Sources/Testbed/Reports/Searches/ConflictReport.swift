@@ -188,12 +188,20 @@ package struct ConflictReport {
     let shown: [Int] =
       showsAll ? Array(first..<all.count) : all.mostTellingPositions(from: first)
     return shown.flatMap { index -> [String] in
-      let result: String = all[index].result.map { " -> " + $0.cut(to: 120) } ?? ""
-      let text: String =
-        "call \(all[index].call + 1): \(all[index].sql.cut(to: showsAll ? 2_000 : 140))\(result)"
+      let text: String = line(of: all[index], isWhole: showsAll)
       let isBeforeGap: Bool = index + 1 < all.count && !shown.contains(index + 1)
       return [text.oneLine] + (isBeforeGap ? ["..."] : [])
     }
+  }
+
+  /// Unless it is whole, the statement and its result take one line.
+  private static func line(of statement: ConflictSearch.Statement, isWhole: Bool) -> String {
+    func text(_ part: String, most: Int) -> String {
+      isWhole ? part.cut(to: 2_000) : part.oneLine.withShortUUIDs.cut(to: most)
+    }
+    let start: String = "call \(statement.call + 1): "
+    let result: String = statement.result.map { " -> " + text($0, most: 22) } ?? ""
+    return start + text(statement.sql, most: 77 - start.count - result.count) + result
   }
 
   /// YAML that can replace the same keys of the scenario.

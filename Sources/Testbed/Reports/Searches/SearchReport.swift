@@ -41,9 +41,9 @@ package struct SearchReport {
       featured.map { Array(designs[$0].counterexamples.prefix(1)) } ?? []
     let unsettled: [SearchedDesign] = designs.filter { $0.counterexamples.isEmpty }
     let sections: [Document.Section] = [
-      .init("", .main, [table]), .init("", .main, [.gap] + example).ranked(1),
+      .init("", .main, [table]), .init("", .main, [.gap] + example).ranked(2),
       .init("", .main, [.gap, .list(sentences(\.coverage, of: unsettled))]),
-      .init("", .main, [.list(sentences(\.advice, of: designs))]).ranked(2),
+      .init("", .main, [.list(sentences(\.advice, of: designs))]).ranked(1),
     ]
     let name: String =
       designs.count == 1 && designs[0].name != scenario ? " / \(designs[0].name)" : ""

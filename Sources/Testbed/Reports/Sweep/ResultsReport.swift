@@ -114,8 +114,10 @@ package struct ResultsReport {
 
   private func story(of failure: ShrunkFailure) -> [Document.Section] {
     let chapter = DesignChapter(failure.run, in: ScoreTable([failure.run]), width: 80)
+    let seed: String =
+      failure.run.seed == failure.sweptSeed ? "" : ", with seed \(failure.run.seed)"
     let sentence: String =
-      "The first failure, on seed \(failure.sweptSeed), shrinks to \(failure.size):"
+      "The failure of seed \(failure.sweptSeed) shrinks to \(failure.size)\(seed):"
     return [Document.Section("", .main, [.gap, .paragraph(sentence)]).ranked(1)]
       + chapter.story(.main, isOnlyDesign: true).dropLast().map { $0.withoutGap.ranked(1) }
   }
