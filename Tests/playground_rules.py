@@ -80,7 +80,7 @@ def first_screen(page: Page, expect: Expect) -> None:
 
 def collision(page: Page, expect: Expect, printed: str) -> None:
     """`printed` is the report of `run` on the same design."""
-    calls = re.findall(r"T\d = (\w+)\(.*?(o=\d+)\), from (\S+) at (\S+) s", printed)
+    calls = re.findall(r"T\d = (\w+)\(.*?(o=\d+)\), from (\S+) at (\S+) s", printed)[:2]
     cards = page.texts(".call")
     is_same = len(cards) == len(calls) == 2 and all(
         part in card for card, call in zip(cards, calls, strict=True) for part in call

@@ -89,7 +89,7 @@ package struct MaxRateReport {
     if let only = results.first, results.count == 1 {
       return Conclusion(nil, because: "the highest rate is \(only.allRegions.rateText)")
     }
-    let condition: String = safe.count < results.count ? " without harm" : ""
+    let condition: String = safe.count < results.count ? " without a ✗" : ""
     guard let (rate, names) = best({ $0.allRegions }) else {
       return Conclusion(nil, because: "no design was shown to sustain any load\(condition)")
     }
