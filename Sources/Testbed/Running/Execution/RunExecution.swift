@@ -133,7 +133,7 @@ struct RunExecution: ~Copyable {
     world.recordBytes = scenario.workload.load.recordBytes ?? 0
     world.objectionToMessage = options.objectionToMessage
     world.checksInvariants =
-      (options.checksInvariants || RunOptions.isCrossExamined(seed))
+      options.checksInvariants(seed: seed, regions: world.topology.count)
       && scenario.machine.durability == .afterSync
     if options.keepsTrail { world.trail = [] }
     if let range = options.describe {

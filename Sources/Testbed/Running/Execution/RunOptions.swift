@@ -22,7 +22,7 @@ public struct RunOptions: Sendable {
   /// Whether to check only the guarantees that a decision depends on, which are the promised,
   /// expected and required ones. A guarantee that another promise implies is skipped.
   package var checksOnlyRequired = false
-  /// Whether to check the replicas' invariants after every input. They are always checked for one seed in eight.
+  /// Whether to check the replicas' invariants after every input. Otherwise `checksInvariants(seed:regions:)` picks some runs.
   package var checksInvariants = RunOptions.isDebug
   /// The point at which the run forks with different randomness, or nil to follow the seed
   /// throughout.
@@ -79,6 +79,13 @@ public struct RunOptions: Sendable {
   /// Returns whether a seed gets extra checks that its result does not need. They double the work,
   /// so only one seed in eight gets them, starting with seed 1.
   package static func isCrossExamined(_ seed: UInt64) -> Bool { seed % 8 == 1 }
+
+  /// The cost of the invariants grows with the fourth power of the regions if each region leads a shard.
+  private static let mostCrossExaminedRegions: Int = 9
+
+  func checksInvariants(seed: UInt64, regions: Int) -> Bool {
+    checksInvariants || Self.isCrossExamined(seed) && regions <= Self.mostCrossExaminedRegions
+  }
 
   /// The options for a decision, with only the checks that it needs. The runs are the same, but use
   /// in-memory stores, which take 25 % less time.
