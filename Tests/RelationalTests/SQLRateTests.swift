@@ -116,12 +116,13 @@ import Testing
     #expect(pressure.bottleneck == .aborts && (0.06...0.13).contains(pressure.aborted))
   }
 
-  private func sale(of units: Int, _ sql: String) throws -> MaxRate {
+  private func sale(of units: Int, _ sql: String, holding seconds: Double = 0.05) throws -> MaxRate
+  {
     var effort = MaxRate.Effort()
     effort.requests = 400
     let text =
       "regions: [a]\nstrategy: {kind: async-primary}\n"
-      + Self.table(sql + "; SELECT pg_sleep(0.05)", rows: "(0, \(units))")
+      + Self.table(sql + "; SELECT pg_sleep(\(seconds))", rows: "(0, \(units))")
     return try MaxRate.search([Candidate(loadFirst(text))], seeds: [1], threads: 1, effort: effort)[
       0]
   }
@@ -137,6 +138,15 @@ import Testing
     let result = try sale(of: units, sql).allRegions
     #expect((14...20).contains(result.perSecond ?? 0), "\(result.reason)")
     #expect(result.load?.committed == 1 && (result.shortRuns == nil) == (units > 40))
+  }
+
+  /// Short runs end before the queue of a slow lock has grown.
+  @Test(.slow) func littleStockGivesAboutTheRateOfPlenty() throws {
+    let rates = try [25, 1_000_000].map {
+      try sale(of: $0, "UPDATE t SET n = n - 1 WHERE n > 0", holding: 0.15).allRegions.perSecond
+        ?? 0
+    }
+    #expect((0.75...1.25).contains(rates[0] / rates[1]), "\(rates)")
   }
 
   @Test func tooLittleDataNamesItsTransaction() throws {

@@ -207,7 +207,15 @@ struct RateSearch {
   private static func step(atMost rate: Double) -> Int { rates.lastIndex { $0 <= rate } ?? 0 }
 
   private var highestByResources: Double {
-    RateForecast.mostUtilization * (ceiling?.perSecond ?? .infinity)
+    min(RateForecast.mostUtilization, mostUtilizationInShortRuns)
+      * (ceiling?.perSecond ?? .infinity)
+  }
+  /// A short run ends before the queue of a lock has its usual length, so the formula for an M/D/1 queue bounds the load.
+  /// At a utilization u, the p99 of the wait is about 2.3 u / (1 - u) times the time for which the lock is held.
+  private var mostUtilizationInShortRuns: Double {
+    guard shortRuns != nil, case .locks? = ceiling?.bottleneck, let idleLock, loosestLimit > 0
+    else { return 1 }
+    return 1 / (1 + 2.3 * idleLock.holdSeconds / loosestLimit)
   }
   /// The most steps by which the search rises at once, because runs far above a design's limit are slow. That is about 30 times
   /// the rate. Transactions that wait for each other's locks fail well below their ceiling, so their rate only doubles.
