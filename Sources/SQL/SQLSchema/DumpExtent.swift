@@ -21,10 +21,16 @@ package struct DumpExtent: Sendable {
     if start >= end, statement.opensDump {
       end =
         (start..<source.count - 1).first { index in
-          source[index + 1] == 45 && Self.endings.contains { source[index...].starts(with: $0) }
+          source[index + 1] == 45 && Self.endings.contains { Self.has($0, at: index, in: source) }
         } ?? source.count
     }
     return start < end
+  }
+
+  /// A dump has thousands of comments, and `starts(with:)` is slow on a slice.
+  private static func has(_ ending: [UInt8], at index: Int, in source: [UInt8]) -> Bool {
+    index + ending.count <= source.count
+      && ending.indices.allSatisfy { source[index + $0] == ending[$0] }
   }
 }
 

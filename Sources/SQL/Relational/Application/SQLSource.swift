@@ -107,7 +107,8 @@ package struct SQLSource: Sendable {
 
   private func origin(ofLine line: Int) -> (file: String?, line: Int) {
     let before = text.utf8.split(separator: 10, omittingEmptySubsequences: false).prefix(line - 1)
-    for (distance, bytes) in before.reversed().enumerated() {
+    for (distance, bytes) in before.reversed().enumerated() where bytes.contains(UInt8(ascii: "-"))
+    {
       guard let found = bytes.firstRange(of: Self.originPrefix.utf8) else { continue }
       let words = bytes[found.upperBound...].split(separator: 32, maxSplits: 1).map {
         String(decoding: $0, as: UTF8.self)
