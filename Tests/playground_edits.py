@@ -162,7 +162,8 @@ def limits(page: Page, expect: Expect) -> None:
     page.edit(page.find("#fix").click)
     is_kept = page.text == before.replace("kind: crdt\n", f"kind: crdt\n  {added[0]}\n")
     expect(is_kept, "play: B1, the fix adds one line, and keeps expect:")
-    is_told = all(f"missed {name}" in page.said("#remarks") for name in ("write-p99", "availability"))
+    remarks = page.said("#remarks")
+    is_told = "missed write-p99" in remarks and "missed availability" in remarks
     expect(is_told and "No harm" not in page.texts(".answer")[0], "play: B1, the limits now fail")
     page.edit(page.find("#undo").click)
 

@@ -76,8 +76,8 @@ import Testing
   @Test(.slow) func exploreSaysThatAReaderIsInNoConflict() throws {
     let reader = "transactions:\n    - {name: look, sql: SELECT count(*) FROM members}"
     let result = try Workspace(["s.yaml": Self.handles.replacing("transactions:", with: reader)])
-      .run("splitbrain explore s.yaml --variant local")
-    #expect(result.output.contains(/\n +look +none +none\n/), "\(result)")
+      .run("splitbrain explore s.yaml --variant local --details")
+    #expect(result.output.contains(/the\s+search\s+omits\s+look\./), "\(result)")
   }
 
   @Test(.slow) func aCurveReportsAGuaranteeThatTheScenarioNames() throws {

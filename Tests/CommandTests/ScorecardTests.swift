@@ -225,7 +225,7 @@ import Testing
     ])
     let result = try folder.run("splitbrain run s.yaml --details")
     let scorecard = try #require(
-      result.output.firstMatch(of: /(?s).*?\n\n.*broke[^\n]*/), "\(result.errors)"
+      result.output.firstMatch(of: /(?s).*?\n\n.*?broke[^\n]*/), "\(result.errors)"
     ).0
     // A word that is wider than a line stays whole.
     for line in scorecard.split(separator: "\n") where line.split(separator: " ").count > 1 {

@@ -58,7 +58,8 @@ package struct ConflictReport {
     design.table = search.transactions.count <= Self.mostInTable || style.showsDetails ? table : nil
     design.advice = advice + (search.pairs.isEmpty ? [] : gaps)
     design.details = [
-      .list(reach + Array(functions.dropLast())), .group("Conditions:", [.list(conditions)]),
+      .list(readers + reach + Array(functions.dropLast())),
+      .group("Conditions:", [.list(conditions)]),
     ]
     return design
   }
@@ -116,6 +117,13 @@ package struct ConflictReport {
       [Document.Cell(title)] + names.map { cell(row, $0) }
     }
     return .table(head: [""] + titles, rows: rows)
+  }
+
+  /// Why the table lacks some transactions.
+  private var readers: [String] {
+    let names: [String] = search.free.filter { !search.transactions.contains($0) }
+    return names.isEmpty
+      ? [] : ["A read alone cannot break these rules, so the search omits \(Phrase.list(names))."]
   }
 
   /// What the search reached, in sentences.
