@@ -62,7 +62,9 @@ import Testing
   }
 
   @Test(arguments: Repository.pages) func noTranscriptCutsItsOutput(page: String) throws {
-    let commands = try Self.text(of: "../" + page).split(separator: "\n").filter { $0.hasPrefix("$ ") }
+    let commands = try Self.text(of: "../" + page).split(separator: "\n").filter {
+      $0.hasPrefix("$ ")
+    }
     #expect(commands.filter { $0.contains(#/[|;] *(sed|head|tail) /#) } == [])
   }
 }
