@@ -15,10 +15,10 @@ screenshot() { # NAME HEIGHT
 
 "$tool" init --template decision shop.yaml >/dev/null
 "$tool" decide shop.yaml --html decision.html >/dev/null
-screenshot decision 1450
+screenshot decision 1080
 
 "$tool" run balance --html balance.html >/dev/null
-screenshot balance 1830
+screenshot balance 860
 
 "$tool" play --port 0 >address &
 server=$!
@@ -28,7 +28,7 @@ chromium --headless --no-sandbox --hide-scrollbars --window-size=1366,768 --virt
 kill "$server"
 
 "$tool" curve ycsb-a --max-rate --html benchmark.html >/dev/null
-screenshot benchmark 1000
+screenshot benchmark 955
 
 "$tool" curve ycsb-a --vary workload.rate=100/s..3200/s --points 6 --seeds 1 --html curve.html >/dev/null
-screenshot curve 1900
+screenshot curve 1115
