@@ -119,6 +119,28 @@ import Testing
     }
   }
 
+  /// The forced failover loses rows. The same fault in the user's own file excuses nothing.
+  @Test(.slow) func theLastLineSaysThatADrawnFaultExcusesARule() throws {
+    let scenario = """
+      regions: [a, b, c]
+      strategy: {kind: async-primary, failover: automatic, lease: 500ms, heartbeat: 100ms, lag: 500ms}
+      duration: 4s
+      workload:
+        kind: sql
+        schema: CREATE TABLE notes (id text PRIMARY KEY)
+        transactions: [{name: note, params: {id: uuid}, sql: "INSERT INTO notes VALUES (:id)"}]
+      faults: [{at: 1s, for: 2s, isolate: a}, {at: 1s, fail-over: b}]
+      invariants: [{name: kept, over: responses, sql: SELECT id FROM note EXCEPT SELECT id FROM notes}]
+      """
+    let folder = try Workspace(["s.yaml": scenario])
+    let drawn = try folder.run("splitbrain run s.yaml --set random-faults=true")
+    #expect(
+      drawn.output.contains("\nPASSED: rules broke only under faults that excuse them."), "\(drawn)"
+    )
+    let own = try folder.run("splitbrain run s.yaml")
+    #expect(own.output.contains("\nFAILED: async-primary broke \"kept\"."), "\(own)")
+  }
+
   @Test func theHelpFitsOneScreenAndNamesEveryCommand() throws {
     let help = try Tool.run("--help")
     #expect(Self.lines(help).count <= 40 && Self.lines(help).allSatisfy { $0.count <= 80 })

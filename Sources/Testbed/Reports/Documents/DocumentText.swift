@@ -113,7 +113,8 @@ extension Document {
       for item in items {
         guard item.lines.count <= room else {
           lines[item.section] +=
-            lines[item.section].contains { !$0.isEmpty } && room > 0 ? ["  ..."] : []
+            lines[item.section].contains { !$0.isEmpty } && room > 0
+            ? ["  ... (see --details)"] : []
           room = max(0, room - 1)
           break
         }

@@ -36,10 +36,18 @@ extension ScoreTable {
     let isPredicted: Bool = harmed.contains { design in
       design.checks.contains { $0.violated > 0 && $0.expectation == Validity.violated.rawValue }
     }
+    if isPredicted { return Conclusion(.holds, because: "the scenario expects the violations") }
     return Conclusion(
       .holds,
-      because: isPredicted
-        ? "the scenario expects the violations" : "no rule forbids the harm that is marked ✗")
+      because: harmed.contains(where: isExcused)
+        ? "rules broke only under faults that excuse them"
+        : "no rule forbids the harm that is marked ✗")
+  }
+
+  /// Whether a design passed although it broke a rule, because the drawn faults left its fault model.
+  private func isExcused(_ design: DesignScore) -> Bool {
+    design.hasRandomFaults && design.checksVerdict == .holds && !design.brokenAssumptions.isEmpty
+      && harms(of: design).contains { [.brokenRule, .brokenGuarantee].contains($0.kind) }
   }
 
   private func notPassed(_ status: Validity, _ all: [DesignScore]) -> Conclusion {
@@ -55,8 +63,11 @@ extension ScoreTable {
     let shared: String = clauses.map(\.own).distinct.count == 1 ? clauses[0].own : general
     let counted: String = Self.subject(culprits, of: all)
     let named: String = culprits.count == 1 ? culprits[0].name : counted
+    let excused: [String] = all.filter(isExcused).map(\.name)
+    let excuse: String = excused.isEmpty ? "" : ", and the faults excuse \(Phrase.list(excused))"
     return Conclusion(
-      status, because: "\(named) \(shared)", "\(counted) \(shared)", "\(counted) \(general)")
+      status, because: "\(named) \(shared)\(excuse)", "\(named) \(shared)", "\(counted) \(shared)",
+      "\(counted) \(general)")
   }
 }
 

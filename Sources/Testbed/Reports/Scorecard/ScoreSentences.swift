@@ -109,8 +109,9 @@ extension ScoreTable {
       labelled(text) { $0.assumptions.contains(text) }
     }
     let broken = designs.flatMap { $0.brokenAssumptions.keys.sorted() }.distinct.map { text in
-      let names = subject { $0.brokenAssumptions[text] != nil }.map { " of \($0)" } ?? ""
-      return "A broken assumption waives the built-in rules\(names): \(text)."
+      labelled("an assumption broke, which can excuse a violation: \(text).") {
+        $0.brokenAssumptions[text] != nil
+      }
     }
     let isUnmeasured = { (design: DesignScore) in
       design.hasFaults && design.stranded.count == 0 && design.median(.rto) == nil
