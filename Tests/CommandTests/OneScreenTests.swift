@@ -141,6 +141,14 @@ import Testing
     #expect(own.output.contains("\nFAILED: async-primary broke \"kept\"."), "\(own)")
   }
 
+  @Test(.slow) func aRunWithoutWritesGivesEachReasonOnce() throws {
+    let text = try Tool.run("run", "ycsb-a", "--variant", "raft", "--set", "workload.mix={read: 1}")
+      .output.replacing(/\s+/, with: " ")
+    #expect(text.ranges(of: "reads alone prove nothing").count == 1, "\(text)")
+    #expect(
+      text.contains("No write was acknowledged.") && !text.contains("expect: says"), "\(text)")
+  }
+
   @Test func theHelpFitsOneScreenAndNamesEveryCommand() throws {
     let help = try Tool.run("--help")
     #expect(Self.lines(help).count <= 40 && Self.lines(help).allSatisfy { $0.count <= 80 })

@@ -3,6 +3,7 @@
 import Analysis
 import Checking
 import Histories
+import Support
 
 extension Run {
   /// The guarantees that were violated, whether or not the scenario expected it.
@@ -29,19 +30,29 @@ extension Run {
 
   /// A sentence for each fact that limits the run's results, and that no cell of the scorecard shows.
   var obstacles: [String] {
-    let differences: [String] = checks.filter(isUnexplainedByScorecard).map { check in
-      let explanation: String = check.verdict.explanation.oneLine.cut(to: 300)
-      if check.subject == .evidence { return "Inconclusive: \(explanation)." }
-      let wanted: String =
-        check.expectation.isEmpty ? "" : ", but expect: says \(check.expectation)"
-      let result: String =
-        check.verdict.validity == .holds ? "held" : "is \(check.verdict.validity.rawValue)"
-      return "\"\(check.name)\" \(result)\(wanted)\(explanation.isEmpty ? "" : ": \(explanation)")."
-    }
+    let differences: [String] = checks.filter(isUnexplainedByScorecard)
+      .grouped { Self.sentence(on: $0, named: "") }
+      .map { alike in
+        Self.sentence(
+          on: alike[0], named: Phrase.list(alike.map { "\"\($0.name)\"" }, most: 3),
+          isPlural: alike.count > 1)
+      }
     let restless: String? =
       unfinished.isEmpty ? nil : "Did not quiesce: \(unfinished.joined(separator: "; "))."
     let bugs: [String] = complaints.map { String($0.prefix { $0 != "\n" }) }
     return differences + [overload, restless].compactMap(\.self) + bugs
+  }
+
+  private static func sentence(on check: Check, named names: String, isPlural: Bool = false)
+    -> String
+  {
+    let explanation: String = check.verdict.explanation.oneLine.cut(to: 300)
+    if check.subject == .evidence { return "Inconclusive: \(explanation)." }
+    let wanted: String = check.basis == .expected ? ", but expect: says \(check.expectation)" : ""
+    let validity: Validity = check.verdict.validity
+    let result: String =
+      validity == .holds ? "held" : "\(isPlural ? "are" : "is") \(validity.rawValue)"
+    return "\(names) \(result)\(wanted)\(explanation.isEmpty ? "" : ": \(explanation)")."
   }
 
   /// Whether a check fails or leaves open the run, although it is no broken rule, unknown rule or missed limit.

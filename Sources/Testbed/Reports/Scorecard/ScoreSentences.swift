@@ -118,10 +118,13 @@ extension ScoreTable {
         && design.recoveryRemarks.isEmpty
     }
     let lacksRemarkOnWrites = { (design: DesignScore) in
-      design.hasUnknownWrites && !design.explainsUnknownWrites
+      design.hasUnknownWrites && !design.explainsUnknownWrites && design.acknowledged != 0
+    }
+    let hasNoWrites = { (design: DesignScore) in design.hasUnknownWrites && design.acknowledged == 0
     }
     let unknown = [
       ("\(RunFindings.unknownWrites).", lacksRemarkOnWrites),
+      ("no write was acknowledged.", hasNoWrites),
       ("recovery was not measured.", isUnmeasured),
     ].filter { designs.contains(where: $0.1) }.map(labelled)
     let promises: [String] = [heldPromises].compactMap(\.self)
