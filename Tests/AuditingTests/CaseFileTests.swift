@@ -89,6 +89,7 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
 
 @Suite struct CaseFileTests {
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 25, optimizedOneIn: 4,
       of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
@@ -114,6 +115,7 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 6, optimizedOneIn: 2,
       of: try AuditCaseFile.all().filter { $0.text("migration") == nil })) func audits(

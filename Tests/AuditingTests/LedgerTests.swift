@@ -42,7 +42,7 @@ import Testing
   }
 
   /// Drops, swaps, prefixes and cuts the lines of the booking. The line numbers and the parameters leave a trace of each.
-  @Test(arguments: 0..<4) func aDamagedLogDoesNotPass(kind: Int) throws {
+  @Test(.slow, arguments: 0..<4) func aDamagedLogDoesNotPass(kind: Int) throws {
     for seed in 0..<SampleSize.of(quick: 2, full: 150) {
       var (random, lines) = (Random(seed: UInt64(seed * 4 + kind)), Self.lines)
       for _ in 0...seed % 3 {

@@ -51,7 +51,7 @@ import Testing
     Route.allCases.map { audit.writingTransactions?[$0] ?? -1 }
   }
 
-  @Test func aPlanRoutesEachTypeAndNamesItsObstacle() throws {
+  @Test(.slow) func aPlanRoutesEachTypeAndNamesItsObstacle() throws {
     let (plan, verification) = try AuditPlan.propose(
       for: SchemaSource(text: Self.schema), options(), catalog: .standard)
     #expect(

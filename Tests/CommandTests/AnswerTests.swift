@@ -71,7 +71,7 @@ import Testing
     #expect(try JSONDecoder().decode(Scorecard.self, from: JSONEncoder().encode(lost)) == lost)
   }
 
-  @Test func conflictsAndFixesAreScenarios() async throws {
+  @Test(.slow) func conflictsAndFixesAreScenarios() async throws {
     let conflict = try #require(await stock.searchConflicts().conflicts.first)
     #expect(conflict.check == "not oversold" && conflict.transactions == ["buy"])
     let replay = try Scenario.load(conflict.scenario.yaml.utf8, file: "conflict.yaml")[0]

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct BrokenRuleTests {
-  @Test func summariesAndPagesSayWhatHappenedToTheMoney() throws {
+  @Test(.slow) func summariesAndPagesSayWhatHappenedToTheMoney() throws {
     let workspace = try Workspace([
       "s.yaml": """
       regions: [a, b]

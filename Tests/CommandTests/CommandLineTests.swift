@@ -103,7 +103,7 @@ import Testing
     #expect(result.errors.contains("did you mean 'duration'?"))
   }
 
-  @Test func filesThatAreNoScenariosAre65() throws {
+  @Test(.slow) func filesThatAreNoScenariosAre65() throws {
     #expect(try Tool.run("run", "/nonexistent.yaml").status == 65)
     #expect(try Tool.run("run", try Scratch.file("")).status == 65)
     #expect(try Tool.run("run", try Scratch.file("\0\u{1}junk\u{2}")).status == 65)

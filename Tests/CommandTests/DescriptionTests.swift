@@ -63,12 +63,12 @@ import Testing
     expect(results, toSay: "crdt broke \"not oversold\"")
   }
 
-  @Test func aConflictNamesItsRuleAndItsTransactions() async throws {
+  @Test(.slow) func aConflictNamesItsRuleAndItsTransactions() async throws {
     let search: ConflictSearch = try await scenario(Self.stock).searchConflicts()
     expect(search.conflicts, toSay: "\"not oversold\" is broken by buy")
   }
 
-  @Test func aDecisionNamesTheMissedRequirement() throws {
+  @Test(.slow) func aDecisionNamesTheMissedRequirement() throws {
     let design: Scenario = try scenario(
       """
       \(Self.regions)

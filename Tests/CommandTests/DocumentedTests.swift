@@ -30,7 +30,7 @@ import Testing
     }
   }
 
-  @Test func commandsParse() throws {
+  @Test(.slow) func commandsParse() throws {
     for line in try lines(of: "commands.txt", after: "splitbrain ") {
       let words = line.matches(of: /'([^']*)'|"([^"]*)"|(\S+)/).compactMap { $0.1 ?? $0.2 ?? $0.3 }
       do { _ = try SplitbrainCommand.parseAsRoot(words.map(String.init)) } catch {

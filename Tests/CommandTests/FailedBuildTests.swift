@@ -57,7 +57,7 @@ import Testing
     requirements: {p50: 100ms}
     """
 
-  @Test(arguments: [lucky, constrained, healed, slow], [1, 2])
+  @Test(.slow, arguments: [lucky, constrained, healed, slow], [1, 2])
   func everyFormatFails(text: String, seeds: Int) async throws {
     let folder = try Workspace(["s.yaml": text])
     let files = "--junit r.xml --sarif r.sarif --csv r.csv --evidence e.html --markdown r.md"
@@ -84,15 +84,17 @@ import Testing
     #expect(throws: Scorecard.Failure.self) { try swept.scorecard.require() }
   }
 
-  @Test(arguments: [
-    (lucky, "--set 'expect={rule: judged}'"), (lucky, "--set 'expect={rule: violated}'"),
-    (healed, "--set invariants.0.when=at-end"),
-    // The initial rows do not meet this rule, so it is a goal.
-    (healed, "--set 'invariants.0.expect=\"== 40\"'"),
-    (slow, "--set requirements.p50=1s"),
-    // Only `decide` runs the failure that this requirement is about.
-    (slow, "--set 'requirements={rto: 1s}'"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      (lucky, "--set 'expect={rule: judged}'"), (lucky, "--set 'expect={rule: violated}'"),
+      (healed, "--set invariants.0.when=at-end"),
+      // The initial rows do not meet this rule, so it is a goal.
+      (healed, "--set 'invariants.0.expect=\"== 40\"'"),
+      (slow, "--set requirements.p50=1s"),
+      // Only `decide` runs the failure that this requirement is about.
+      (slow, "--set 'requirements={rto: 1s}'"),
+    ])
   func theUserCanAcceptIt(text: String, flags: String) throws {
     let result = try Workspace(["s.yaml": text]).run("splitbrain run s.yaml --format json \(flags)")
     #expect(result.status == 0, "\(result.errors)")

@@ -150,7 +150,7 @@ import Testing
         == [])
   }
 
-  @Test func aResultsFileHasNoCredentialAndReplays() throws {
+  @Test(.slow) func aResultsFileHasNoCredentialAndReplays() throws {
     let stored: [String] = try markers(after: "sweep whole.yaml --seeds 1 --seed 1 --out o/r.db")
     #expect(!stored.contains { $0.hasPrefix("CREDENTIAL") })
     _ = try folder.run("mv o/r.db* .")
@@ -194,7 +194,9 @@ import Testing
     #expect(statuses.output.count >= 6 && Set(statuses.output) == ["1", "\n"], "\(statuses)")
   }
 
-  @Test(arguments: ["", "--replay"]) func aScenarioFromALogHasStandInsThatFitItsRows(flag: String)
+  @Test(.slow, arguments: ["", "--replay"]) func aScenarioFromALogHasStandInsThatFitItsRows(
+    flag: String
+  )
     throws
   {
     let stored: [String] = try markers(
@@ -208,7 +210,7 @@ import Testing
     #expect(run.output.contains(/"name":"used"[^}]*"verdict":"holds"/), "\(run.errors)")
   }
 
-  @Test func aMySQLDumpLeavesNoCredential() throws {
+  @Test(.slow) func aMySQLDumpLeavesNoCredential() throws {
     let mysql: Workspace = try Workspace([
       "dump.sql": """
       CREATE USER 'app'@'%' IDENTIFIED BY 'CREDENTIAL-1';

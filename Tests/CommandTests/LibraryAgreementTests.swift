@@ -77,7 +77,7 @@ import Testing
     #expect(try stored.query("SELECT digest FROM runs WHERE seed = 2") == [[.text(digest)]])
   }
 
-  @Test func explore() async throws {
+  @Test(.slow) func explore() async throws {
     let printed = try folder.run("splitbrain explore shop.yaml --format json")
     try expect(printed.output, equals: await shop.searchConflicts())
   }

@@ -95,7 +95,7 @@ import Testing
     #expect(forbidden.status == 1 && !forbidden.output.contains("No rule forbids lost"))
   }
 
-  @Test func aSweepPrintsACommandThatReplaysItsSmallFailure() throws {
+  @Test(.slow) func aSweepPrintsACommandThatReplaysItsSmallFailure() throws {
     let file = try Scratch.file(Self.lossy + "expect: {no-lost-writes: holds}")
     let sweep = try Tool.run("sweep", file, "--seeds", "2")
     #expect(sweep.status == 1 && Self.lines(sweep).count <= 24)
@@ -108,7 +108,7 @@ import Testing
     #expect(try Self.shell("\(command) \(fix)", in: Repository.root).status != 1)
   }
 
-  @Test(arguments: ["no-lost-writes", "lost-acknowledged-writes"])
+  @Test(.slow, arguments: ["no-lost-writes", "lost-acknowledged-writes"])
   func aShrunkFileForCIFailsWhileTheBugExists(check: String) throws {
     let file = try Scratch.file(Self.lossy)
     for (flags, status) in [([], Int32(0)), (["--for-ci"], 1)] {

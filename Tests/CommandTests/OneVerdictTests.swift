@@ -60,7 +60,7 @@ import Testing
     } catch { return (error as? Scorecard.Failure)?.verdict ?? .unknown }
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: 5, full: 300))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: 5, full: 300))
   func theViewsOfADrawnRunAgree(seed: Int) async throws {
     let drawn = Drawn(seed)
     let note = Comment(rawValue: drawn.text)
@@ -145,7 +145,7 @@ import Testing
     #expect(!text.contains("monotonic-reads"))
   }
 
-  @Test func aViolationThatHealedIsCountedOnceAndShrinks() throws {
+  @Test(.slow) func aViolationThatHealedIsCountedOnceAndShrinks() throws {
     let folder = try Workspace([
       "s.yaml": """
       regions: [a, b]

@@ -34,12 +34,14 @@ import Testing
   }
 
   /// Each file that a command writes is in turn the user's, in an otherwise empty folder.
-  @Test(arguments: [
-    "run s.yaml --checks-only --out o", "run s.yaml --checks-only --keep-databases o",
-    "run s.yaml --checks-only --seeds 2 --keep-databases o",
-    "audit schema.sql --preset pglogical --out o",
-    "init o/w.yaml --from-schema schema.sql --log app.log",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "run s.yaml --checks-only --out o", "run s.yaml --checks-only --keep-databases o",
+      "run s.yaml --checks-only --seeds 2 --keep-databases o",
+      "audit schema.sql --preset pglogical --out o",
+      "init o/w.yaml --from-schema schema.sql --log app.log",
+    ])
   func aFileOfTheUserStays(command: String) throws {
     let result = try folder.run(
       """
@@ -54,7 +56,7 @@ import Testing
     #expect(lines.count >= 2 && lines.allSatisfy { $0 == "\(status) mine" }, "\(result)")
   }
 
-  @Test(arguments: [("--out", "s-1.txt"), ("--keep-databases", "a.sqlite")])
+  @Test(.slow, arguments: [("--out", "s-1.txt"), ("--keep-databases", "a.sqlite")])
   func aGeneratedFileIsReplacedUntilItIsEdited(flag: String, name: String) throws {
     let result = try folder.run(
       """
@@ -66,7 +68,7 @@ import Testing
     #expect(result.errors.contains("o/\(name): cannot be created: it was edited"))
   }
 
-  @Test func reportsThatAnOlderManifestLacksGetABackup() throws {
+  @Test(.slow) func reportsThatAnOlderManifestLacksGetABackup() throws {
     let result = try folder.run(
       """
       splitbrain run s.yaml --checks-only --out o >/dev/null; echo mine > o/s-1.txt
@@ -86,10 +88,12 @@ import Testing
     #expect(result.output == "64\n73\nnowhere\nnowhere\n", "\(result)")
   }
 
-  @Test(arguments: [
-    (2, "init o/p/mine.yaml --template tpcc"), (9, "run s.yaml --out o/p"),
-    (9, "run s.yaml --seeds 2 --keep-databases o/p"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      (2, "init o/p/mine.yaml --template tpcc"), (9, "run s.yaml --out o/p"),
+      (9, "run s.yaml --seeds 2 --keep-databases o/p"),
+    ])
   func aFullDiskLeavesNoFolder(blocks: Int, command: String) throws {
     let result = try folder.run(
       """

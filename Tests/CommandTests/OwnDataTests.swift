@@ -74,11 +74,13 @@ import Testing
     #expect(result.status == 65 && result.errors.hasPrefix(expected), "\(result.errors)")
   }
 
-  @Test(arguments: [
-    "COPY public.books (id, title, copies) FROM stdin;\n101\tmine\t3\n102\tmine\t3\n\\.\n",
-    "INSERT INTO books VALUES (101, 'mine', 3), (102, 'mine', 3);",
-    "\\copy books FROM 'b.csv' CSV HEADER\n", "COPY books FROM 'b.csv' CSV HEADER;",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "COPY public.books (id, title, copies) FROM stdin;\n101\tmine\t3\n102\tmine\t3\n\\.\n",
+      "INSERT INTO books VALUES (101, 'mine', 3), (102, 'mine', 3);",
+      "\\copy books FROM 'b.csv' CSV HEADER\n", "COPY books FROM 'b.csv' CSV HEADER;",
+    ])
   func initUsesTheRowsOfADump(_ rows: String) throws {
     let workspace = try Workspace([
       "dump.sql": "\\c shop\n\(Self.schema);\n\(rows)", "b.csv": Self.rows,
@@ -102,11 +104,13 @@ import Testing
     """#
 
   /// Each source has the rows 101 and 102, with titles of four characters.
-  @Test(arguments: [
-    "mysql.sql", "my-schema.sql --data my-rows.sql", "my", "folder",
-    "folder/1.sql --data folder/2.sql",
-    "folder/1.sql --data books.csv", "folder/1.sql --data restart.sql",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "mysql.sql", "my-schema.sql --data my-rows.sql", "my", "folder",
+      "folder/1.sql --data folder/2.sql",
+      "folder/1.sql --data books.csv", "folder/1.sql --data restart.sql",
+    ])
   func initFindsTheRows(in source: String) throws {
     let inserts = "INSERT INTO books VALUES (101, 'a''b;'), (102, 'four');"
     let workspace = try Workspace([
@@ -162,7 +166,7 @@ import Testing
     #expect(result.errors.isEmpty && result.output.contains("The rows are those of your file"))
   }
 
-  @Test func generatedRowsInThePlaceOfADumpAreAGap() throws {
+  @Test(.slow) func generatedRowsInThePlaceOfADumpAreAGap() throws {
     let dump = "\\c shop\n\(Self.schema);\nINSERT INTO books VALUES (1, 'a', 'many');"
     let result = try Workspace(["d.sql": dump]).run(
       """
@@ -209,9 +213,11 @@ import Testing
     #expect(result.errors.contains("the file's invariants are 'money', 'no overdraft'"))
   }
 
-  @Test(arguments: [
-    "judged", "acknowledged writes", "lost updates", "CRDT", "RTO", "as expected", "seed",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "judged", "acknowledged writes", "lost updates", "CRDT", "RTO", "as expected", "seed",
+    ])
   func explainKnowsTheWordsOfAReport(_ word: String) throws {
     #expect(try Workspace().run("splitbrain explain '\(word)'").status == 0)
   }

@@ -187,7 +187,7 @@ import Testing
     #expect(decision.replacing("\\", with: "").contains("| two | \(total) |"), "\(decision)")
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: 1...SampleSize.of(quick: 4, full: 60)))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 4, of: 1...SampleSize.of(quick: 4, full: 60)))
   func theCellsAgreeWithTheJSON(seed: Int) throws {
     let folder = try Workspace(["s.yaml": scenario(seed)])
     let command = "splitbrain run s.yaml --variant one --store memory"
@@ -270,7 +270,7 @@ import Testing
     #expect(pages[1].contains("For 3.5 s, the clients of eu-west-1 could not read or write."))
   }
 
-  @Test func theSavedRunsHistoriesAndScenariosOfTheLastReleaseOpen() throws {
+  @Test(.slow) func theSavedRunsHistoriesAndScenariosOfTheLastReleaseOpen() throws {
     let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../Fixtures"
     let folder = try Workspace()
     _ = try folder.run("cp -r '\(fixtures)/saved-65076d6e' saved")

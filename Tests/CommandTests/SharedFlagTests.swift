@@ -43,11 +43,14 @@ import Testing
     #expect(try workspace.run("splitbrain shrnk").errors.contains("'shrink'"))
   }
 
-  @Test(arguments: [
-    "check h.jsonl", "compare s.yaml --seeds 1 --set duration=1s", "audit t.sql --preset pglogical",
-    "sweep s.yaml --seeds 1 --set duration=1s --out r.db",
-    "explore s.yaml --variant 'stale reads' --operations 2",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "check h.jsonl", "compare s.yaml --seeds 1 --set duration=1s",
+      "audit t.sql --preset pglogical",
+      "sweep s.yaml --seeds 1 --set duration=1s --out r.db",
+      "explore s.yaml --variant 'stale reads' --operations 2",
+    ])
   func reportsHaveColorAndMarkdown(command: String) throws {
     let workspace = try Workspace([
       "s.yaml": Self.scenario, "t.sql": "CREATE TABLE t (id INTEGER PRIMARY KEY);",

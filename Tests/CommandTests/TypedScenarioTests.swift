@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct TypedScenarioTests {
-  @Test(arguments: 1...SampleSize.of(quick: UInt64(4), full: 200))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: UInt64(4), full: 200))
   func hasTheDigestOfItsYAML(seed: UInt64) async throws {
     var random = Random(seed: seed)
     let n = Int(random.next() % 40) + 10

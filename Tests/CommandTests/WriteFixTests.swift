@@ -51,7 +51,7 @@ import Testing
     #expect(result.status == 0)
   }
 
-  @Test func withoutAFixNothingIsWritten() throws {
+  @Test(.slow) func withoutAFixNothingIsWritten() throws {
     let result = try folder.run(
       "splitbrain run s.yaml --set workload.isolation=serial --write-fix f.yaml && test ! -e f.yaml"
     )

@@ -59,7 +59,7 @@ import Testing
     #expect(page.contains(/cell=region:b\S* --seed 1/) && !page.contains("<b>"))
   }
 
-  @Test func theRecordHasRectangularTables() throws {
+  @Test(.slow) func theRecordHasRectangularTables() throws {
     let blocks = try report().markdown(command: "splitbrain decide").split(separator: "\n\n")
     let tables = blocks.filter { $0.hasPrefix("|") }.map { $0.split(separator: "\n") }
     let widths = tables.map { Set($0.map { $0.replacing("\\|", with: "").count { $0 == "|" } }) }

@@ -13,19 +13,22 @@ import Testing
     entry.cells.compactMap(\.failure?.kind).distinct
   }
 
-  @Test(arguments: [
-    ("{steady-write-p99: 1s}", [] as [FailureMode.Kind]), ("{rto: 1m}", [.region]),
-    ("{availability: 10%}", [.region]), ("{survive: region}", [.region]),
-    ("{rpo: 1m}", [.region, .isolation]), ("{lost-acknowledged-writes: 0}", [.region, .isolation]),
-    ("{survive: region, consistency: [no-lost-writes]}", [.region, .isolation]),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("{steady-write-p99: 1s}", [] as [FailureMode.Kind]), ("{rto: 1m}", [.region]),
+      ("{availability: 10%}", [.region]), ("{survive: region}", [.region]),
+      ("{rpo: 1m}", [.region, .isolation]),
+      ("{lost-acknowledged-writes: 0}", [.region, .isolation]),
+      ("{survive: region, consistency: [no-lost-writes]}", [.region, .isolation]),
+    ])
   func theRequirementsSelectTheFailures(requirements: String, tested: [FailureMode.Kind]) throws {
     let entry: Decision.Entry = try decide(Self.lagging, ["requirements=\(requirements)"])
     #expect(kinds(entry) == tested)
     #expect(entry.cells.compactMap(\.failure).count == 3 * tested.count)
   }
 
-  @Test func aLaggingPrimaryLosesWritesUnlessTheListIsEmpty() throws {
+  @Test(.slow) func aLaggingPrimaryLosesWritesUnlessTheListIsEmpty() throws {
     let text: String = Self.lagging + "requirements: {consistency: [no-lost-writes]}"
     #expect(try decide(text).cells(.violated).contains("region:a"))
     let unlisted: Decision.Entry = try decide(text, ["failures=[]"])
@@ -45,10 +48,12 @@ import Testing
     #expect(try decide(text, [primary, "failures=[region]"]).verdict == .holds)
   }
 
-  @Test(arguments: [
-    ("[a]", "linearizable", Validity.holds), ("[a]", "no-lost-writes", .violated),
-    ("[a, b]", "converged", .holds),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("[a]", "linearizable", Validity.holds), ("[a]", "no-lost-writes", .violated),
+      ("[a, b]", "converged", .holds),
+    ])
   func aLossThatCannotTestAGuaranteeLeavesNoDoubt(regions: String, rule: String, verdict: Validity)
     throws
   {
@@ -70,7 +75,8 @@ import Testing
 
     """
 
-  @Test(arguments: ["{preset: pglogical}", "{kind: crdt, clock: wall}", "{kind: quorum, w: 1}"])
+  @Test(
+    .slow, arguments: ["{preset: pglogical}", "{kind: crdt, clock: wall}", "{kind: quorum, w: 1}"])
   func wallClocksAreSkewed(strategy: String) throws {
     let text: String = Self.manyKeys + "strategy: \(strategy)"
     let entry: Decision.Entry = try decide(text)
@@ -89,7 +95,7 @@ import Testing
     #expect(try !decide(Self.manyKeys, settings).cells.contains { $0.name?.hasSkew == true })
   }
 
-  @Test func aStatedBoundLimitsTheSkew() throws {
+  @Test(.slow) func aStatedBoundLimitsTheSkew() throws {
     let settings: [String] = [
       "regions=[a, b, c]", "strategy={kind: commit-wait, clock-uncertainty: 4ms}",
       "requirements={consistency: [linearizable]}",

@@ -87,7 +87,7 @@ private struct Architecture {
     #expect(try decide(design.text).verdict == .violated, "\(design)")
   }
 
-  @Test(arguments: seeds)
+  @Test(.slow, arguments: seeds)
   func aDesignNeverLosesToItselfWithIdleInstances(seed: Int) throws {
     var random = Random(seed: UInt64(seed), stream: "bill")
     let presets = ["aurora-global-database", "postgres-streaming", "dynamodb-global-tables-mrec"]

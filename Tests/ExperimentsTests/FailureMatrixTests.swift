@@ -75,6 +75,7 @@ import Testing
 
   /// The limit is between the median and the p95, so most single draws would pass.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3,
       of: [

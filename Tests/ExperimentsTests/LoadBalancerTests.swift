@@ -38,7 +38,7 @@ import Testing
   }
 
   /// The last failed check ends between K - 1 and K intervals after the fault, plus its timeout.
-  @Test(arguments: 1...SampleSize.of(quick: UInt64(1), full: 30))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: UInt64(1), full: 30))
   func aLostZoneWaitsOnlyForItsLoadBalancer(seed: UInt64) throws {
     var random: Random = Random(seed: seed)
     let interval: Int = 1 + random.below(2)

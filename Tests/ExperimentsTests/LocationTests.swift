@@ -43,7 +43,7 @@ import Testing
     try runScenario(loadFirst(text, settings), seed: seed, .forDecisions)
   }
 
-  @Test func aLimitSeesOnlyItsLocation() throws {
+  @Test(.slow) func aLimitSeesOnlyItsLocation() throws {
     let entry: Decision.Entry = try decide(
       Self.remote,
       ["requirements={steady-p50: 20ms, places: {near: {p50: 20ms}, far: {steady-p50: 90ms}}}"])

@@ -16,6 +16,7 @@ import Testing
     """
 
   @Test(
+    .slow,
     arguments: [
       ([], .unknown), (["strategy.witness=us-west-2"], .unknown),
       (["requirements={steady-p99: 50ms}"], .unknown),
@@ -29,7 +30,7 @@ import Testing
     #expect(try decide(Self.dsql, settings).verdict == verdict)
   }
 
-  @Test func aThroughputThatThePublishedTimeLimitsIsUnknown() throws {
+  @Test(.slow) func aThroughputThatThePublishedTimeLimitsIsUnknown() throws {
     let settings: [String] = [
       "strategy.witness=us-west-2", "requirements={throughput: 80/s}",
       "workload={kind: register, keys: 100000, mix: {write: 1}, clients-per-region: 2, think: 1ms}",

@@ -25,7 +25,7 @@ import Testing
     #expect(verdict != .unknown || entry["rto"]?.obstacle?.contains("operator.promotion") == true)
   }
 
-  @Test(arguments: [("failover", Validity.unknown), ("weighted", .violated)])
+  @Test(.slow, arguments: [("failover", Validity.unknown), ("weighted", .violated)])
   func transactionsWithinARegionOnlyHelpIfOneRegionWrites(policy: String, verdict: Validity) throws
   {
     let entry = try decide(
@@ -38,7 +38,7 @@ import Testing
   }
 
   /// A partition serves 1,000 write units of 1 KiB a second.
-  @Test(arguments: [("1kB", Validity.holds), ("20kB", .violated)])
+  @Test(.slow, arguments: [("1kB", Validity.holds), ("20kB", .violated)])
   func aLargeRecordCountsAsSeveralWrites(record: String, verdict: Validity) throws {
     let entry = try decide(
       Self.east

@@ -49,7 +49,7 @@ import Testing
   }
 
   /// Local conditional writes can always lose an update, however rarely two of them meet.
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(1), full: 60))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(1), full: 60))
   func lastWriterWinsNeverPassesNoLostUpdates(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "workload")
     let text =
@@ -63,24 +63,26 @@ import Testing
     #expect(try decide(text, settings).verdict != .holds, "\(settings)")
   }
 
-  @Test(arguments: [
-    (
-      "diverges",
-      [
-        "strategy={kind: crdt, resync: false, conditional-writes: local}",
-        "faults=[{at: 1s, for: 2s, isolate: a}]",
-      ]
-    ),
-    (
-      "breaks the rule 'bank'",
-      ["workload={kind: bank, rate: 60/s}", "expect={bank: violated}"]
-    ),
-    ("refuses or aborts", ["strategy={kind: async-primary, forwarding: false}"]),
-    (
-      "saturates",
-      ["machine.cpu=12ms", "regions=[a]", "workload={rate: 120/s, clients-per-region: 900}"]
-    ),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      (
+        "diverges",
+        [
+          "strategy={kind: crdt, resync: false, conditional-writes: local}",
+          "faults=[{at: 1s, for: 2s, isolate: a}]",
+        ]
+      ),
+      (
+        "breaks the rule 'bank'",
+        ["workload={kind: bank, rate: 60/s}", "expect={bank: violated}"]
+      ),
+      ("refuses or aborts", ["strategy={kind: async-primary, forwarding: false}"]),
+      (
+        "saturates",
+        ["machine.cpu=12ms", "regions=[a]", "workload={rate: 120/s, clients-per-region: 900}"]
+      ),
+    ])
   func anUnsoundDesignIsNotRecommended(flaw: String, settings: [String]) throws {
     let text = Self.updates + "strategy: {kind: crdt}\nrequirements: {steady-p50: 1m}"
     let decision = try compare(text, settings).decision

@@ -94,7 +94,7 @@ import Testing
     #expect(try conflicts(settings).isEmpty != isFound)
   }
 
-  @Test func exploreUsesAnyFailureAndTheShortSearchOnlyTheFaults() throws {
+  @Test(.slow) func exploreUsesAnyFailureAndTheShortSearchOnlyTheFaults() throws {
     let scenario: Scenario = try load(Self.seat, ["failures=[region]"])[0]
     #expect(try ConflictSearch(scenario).verdict == .violated)
     #expect(try ConflictSearch(scenario, for: .glance(mostWork: .max)).conflicts.isEmpty)

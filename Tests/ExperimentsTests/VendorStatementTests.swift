@@ -17,6 +17,7 @@ import Testing
   private static let stated = "stated by the vendor"
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 6,
       of: [

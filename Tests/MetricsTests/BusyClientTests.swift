@@ -92,7 +92,7 @@ import Testing
     }.max() ?? 0
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(2), full: 120))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(2), full: 120))
   func metricsAndLimitsAgreeWithTheHistory(seed: UInt64) throws {
     let draw = Draw(seed)
     var random = Random(seed: seed, stream: "limits")

@@ -28,7 +28,7 @@ import Testing
   /// Rare cases: a multi-home partition longer than the lag, and increments that meet a rollback or a resumed primary.
   static let rare = [144, 1_079, 1_410].filter { $0 >= count && SampleSize.includesSlowTests }
 
-  @Test(arguments: SampleSize.cases(oneIn: 90, optimizedOneIn: 11, of: 0..<count) + rare)
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 90, optimizedOneIn: 11, of: 0..<count) + rare)
   func metricsFollowTheClosedForms(number: Int) throws {
     let (change, design) = Self.pairs[number % Self.pairs.count]
     var random = Random(seed: UInt64(number), stream: "invariance")

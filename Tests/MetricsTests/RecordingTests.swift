@@ -14,6 +14,7 @@ import Testing
   ]
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(oneIn: 135, optimizedOneIn: 3, of: Design.all),
     [Incident.Workload.register, .set, .transactions])
   func clientSideMetricsAndVerdictsNeedNoSimulator(design: Design, workload: Incident.Workload)

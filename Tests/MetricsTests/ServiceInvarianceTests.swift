@@ -140,6 +140,7 @@ import Testing
 
   /// A plain write succeeds throughout. A transaction needs consensus, or a read quorum.
   @Test(
+    .slow,
     .enabled(if: canRun("kind: sql")), arguments: [twoDataCenters, readQuorum],
     SampleSize.cases(oneIn: 2, of: [2, 20]))
   func aTransactionNeedsMoreThanAPlainWrite(design: String, rate: Int) throws {

@@ -31,7 +31,9 @@ import Testing
       """, seed: seed)
   }
 
-  @Test(arguments: workloads.filter(canRun)) func rpoEndsAtTheFailure(workload: String) throws {
+  @Test(.slow, arguments: workloads.filter(canRun)) func rpoEndsAtTheFailure(workload: String)
+    throws
+  {
     for seed in 1...UInt64(SampleSize.of(quick: 1, full: 10)) {
       let run = try blackout(at: [3], seconds: 10, workload: workload, seed: seed)
       let acknowledged: [Int64] = run.measures.data.losses.map { run.history.returns[$0.row] }

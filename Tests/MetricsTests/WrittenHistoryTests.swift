@@ -111,7 +111,7 @@ private struct WrittenOperation {
     return lost
   }
 
-  @Test(arguments: 0..<(SampleSize.isFull ? 200 : SampleSize.includesSlowTests ? 20 : 2))
+  @Test(.slow, arguments: 0..<(SampleSize.isFull ? 200 : SampleSize.includesSlowTests ? 20 : 2))
   func metricsFollowFromTheHistoryWithAnyPool(number: Int) throws {
     let (shop, seed) = (DrawnShop(number), UInt64(number + 1))
     let (simulated, run) = try simulate(shop.text(clientsTimes: 1), seed: seed)

@@ -40,10 +40,12 @@ import Testing
       """)
   }
 
-  @Test(arguments: [
-    ("kind: async-primary, failover: automatic", ""), ("kind: quorum", ""),
-    ("kind: crdt", "homes: {by: {transfer: payer}, failover: 3s}"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("kind: async-primary, failover: automatic", ""), ("kind: quorum", ""),
+      ("kind: crdt", "homes: {by: {transfer: payer}, failover: 3s}"),
+    ])
   func aSwarmDrawsOnlyFaults(strategy: String, more: String) throws {
     let scenario: Scenario = try bank(strategy, more)
     let swarm = Swarm(scenario)
@@ -56,7 +58,7 @@ import Testing
     #expect(more.isEmpty || swarm.duration > .seconds(6 * 3))
   }
 
-  @Test(arguments: 1...SampleSize.of(quick: 4, full: 60 as UInt64))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: 4, full: 60 as UInt64))
   func aShrunkFileMeetsItsExpectationsAndHoldsUnderASerialDesign(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "shrinking")
     let total: String = random.pick([
@@ -111,7 +113,7 @@ import Testing
   private let spends: String =
     "{at: 60100ms, client: a/0, transaction: spend}, {at: 81s, client: b/0, transaction: spend}"
 
-  @Test func shrinkingRemovesIdleTimeAndDrawnOptions() throws {
+  @Test(.slow) func shrinkingRemovesIdleTimeAndDrawnOptions() throws {
     let scenario: Scenario = try cards(
       "over: responses, sql: SELECT count(*) FROM spend, expect: \"<= 1\"", spends)
     var shrinker: Shrinker = try #require(try Shrinker(scenario, seed: 1, check: nil, threads: 1))
@@ -122,7 +124,7 @@ import Testing
   }
 
   /// The refill is acknowledged and lost. Without it, the first spend breaks the rule under every design.
-  @Test func aCallThatASerialDesignNeedsIsNotRemoved() throws {
+  @Test(.slow) func aCallThatASerialDesignNeedsIsNotRemoved() throws {
     let scenario: Scenario = try cards(
       "when: at-end, sql: SELECT cents FROM cards, expect: 50",
       "{at: 60100ms, client: a/0, transaction: refill}, {at: 81s, client: b/0, transaction: spend}")

@@ -37,7 +37,7 @@ import Testing
 
   static let raft = "{kind: raft}"
 
-  @Test(arguments: ["postgresql", "sqlite"]) func eachConditionHasItsLineAndItsResults(
+  @Test(.slow, arguments: ["postgresql", "sqlite"]) func eachConditionHasItsLineAndItsResults(
     dialect: String
   ) throws {
     let sql =

@@ -67,7 +67,7 @@ import Testing
     #expect(found.undecided == [], "\(text)")
   }
 
-  @Test func serialNumbersOfOneCallDiffer() throws {
+  @Test(.slow) func serialNumbersOfOneCallDiffer() throws {
     let names: [String] = (0..<9).map { "p\($0)" }
     let found: ConflictSearch = try search(
       """

@@ -178,7 +178,7 @@ import Testing
   }
 
   /// Under a quorum, only the last two doctors can race.
-  @Test(arguments: [3, 4]) func aLimitOverSeveralRowsIsReached(doctors: Int) throws {
+  @Test(.slow, arguments: [3, 4]) func aLimitOverSeveralRowsIsReached(doctors: Int) throws {
     let application = Application(
       testDescription: "on call",
       body: """

@@ -13,7 +13,7 @@ import Testing
   }
 
   /// The sequencer stores a transaction before the region that ran it does.
-  @Test(arguments: UInt64(1)...6, ["sqlite", "postgresql"])
+  @Test(.slow, arguments: UInt64(1)...6, ["sqlite", "postgresql"])
   func aCertifiedRaceNamesOnlyTheTwoRivals(seed: UInt64, dialect: String) throws {
     let run = try simulate(
       """

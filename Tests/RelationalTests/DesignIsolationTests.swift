@@ -80,7 +80,7 @@ import Testing
     ("preset: dynamodb-global-tables-mrec", "a", "xxxx  "),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: designs.indices))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: designs.indices))
   func aDesignAllowsItsProductsRaces(number: Int) throws {
     let (strategy, region, results) = Self.designs[number]
     for (race, result) in zip(Race.allCases, results) where result != " " {
@@ -157,7 +157,7 @@ import Testing
     #expect(run.validity(of: "sum") == "holds" && run.measures.requests.ok > 50)
   }
 
-  @Test(arguments: [false, true])
+  @Test(.slow, arguments: [false, true])
   func aRetryAfterATimeoutRepeatsACommittedInsert(isIdempotent: Bool) throws {
     let run = try simulate(
       """

@@ -62,10 +62,12 @@ import Testing
     #expect(try dialect(text("cr-sqlite")) == .sqlite)
   }
 
-  @Test(arguments: [
-    "INSERT INTO t (n) VALUES (1)", "INSERT INTO t VALUES (NULL, 1, 'a')",
-    "UPDATE t SET note = :u WHERE id = 1", "UPDATE t SET n = ifnull(n, 0) + 1 WHERE id = 1",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "INSERT INTO t (n) VALUES (1)", "INSERT INTO t VALUES (NULL, 1, 'a')",
+      "UPDATE t SET note = :u WHERE id = 1", "UPDATE t SET n = ifnull(n, 0) + 1 WHERE id = 1",
+    ])
   func sqlThatReliesOnSQLiteStaysThereWithAGap(sql: String) throws {
     let rule = "invariants: [{name: small, sql: SELECT id FROM t WHERE n < 0}]"
     #expect(try dialect(text("postgres-streaming", sql)) == .sqlite)
@@ -134,7 +136,7 @@ import Testing
       database.runsPostgreSQL && database.tables[0].columns.map(\.name) == ["id", "n", "family"])
   }
 
-  @Test func aSchemaOfMySQLKeepsItsMeaning() throws {
+  @Test(.slow) func aSchemaOfMySQLKeepsItsMeaning() throws {
     let schema = """
       CREATE TABLE `Posts` (`id` bigint unsigned NOT NULL AUTO_INCREMENT, `author` int unsigned NOT NULL, \
       `state` enum('draft','live') NOT NULL DEFAULT 'draft', `isPinned` tinyint(1) NOT NULL DEFAULT 0, `price` decimal(8,2), \

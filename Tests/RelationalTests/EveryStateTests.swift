@@ -88,10 +88,12 @@ import Testing
 
   /// Clients of every region run the rule's query after each commit and each delivery. The lowest value that they were told is the
   /// worst value of the rule.
-  @Test(arguments: [
-    counters, "crdt", "multi-writer", "multi-writer, delta-columns: [accounts.balance]", "raft",
-    "async-primary", "certification", "commit-wait", "quorum",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      counters, "crdt", "multi-writer", "multi-writer, delta-columns: [accounts.balance]", "raft",
+      "async-primary", "certification", "commit-wait", "quorum",
+    ])
   func theVerdictIsThatOfAQueryAfterEachCommit(strategy: String) throws {
     let isLocal = strategy.hasPrefix("crdt") || strategy.hasPrefix("multi-writer")
     let told = "{name: told, over: responses, sql: SELECT min(low) FROM look, expect: '>= 0'}"

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct FixExpectationTests {
   /// A name with a dot cannot be part of the path of `--set`.
-  @Test(arguments: ["in stock", "stock.left"])
+  @Test(.slow, arguments: ["in stock", "stock.left"])
   func aFixKeepsTheLimits(rule: String) throws {
     let text: String = """
       regions: [a, b, c]

@@ -63,7 +63,7 @@ import Testing
     }
   }
 
-  @Test func aConflictHasItsCallsAndReplaysAsPlainSQL() async throws {
+  @Test(.slow) func aConflictHasItsCallsAndReplaysAsPlainSQL() async throws {
     let search = try await Self.shop().searchConflicts()
     let conflict = try #require(search.conflicts.first, "\(search)")
     #expect(conflict.transactions == ["ship"] && Set(conflict.calls.map(\.region)).count > 1)
@@ -92,7 +92,7 @@ import Testing
   }
 
   /// The search takes over 50,000 steps of the function, which has about 20 lists of replies. Its simulated runs have no cache.
-  @Test func theSearchRunsAFunctionOnceForEachListOfReplies() async throws {
+  @Test(.slow) func theSearchRunsAFunctionOnceForEachListOfReplies() async throws {
     let runs = Atomic(0)
     let scenario = try Self.users { db, params in
       runs.add(1, ordering: .relaxed)
@@ -157,7 +157,7 @@ import Testing
     #expect(error?.description.contains("ship is a Swift closure") == true)
   }
 
-  @Test(arguments: strategies, dialects)
+  @Test(.slow, arguments: strategies, dialects)
   func aClusterRunsFunctions(strategy: String, dialect: ScenarioPart.Dialect) async throws {
     let cluster = try TestCluster(Self.users(strategy, dialect, Self.checkThenUse))
     try cluster.advance(by: .seconds(3))
@@ -242,7 +242,7 @@ import Testing
     #expect(try cluster.query("SELECT credits FROM users", in: "a") == [[4], [4]])
   }
 
-  @Test(arguments: ["raft", "crdt"]) func aFunctionThatIsNotDeterministicGivesNoPass(
+  @Test(.slow, arguments: ["raft", "crdt"]) func aFunctionThatIsNotDeterministicGivesNoPass(
     strategy: String
   ) async throws {
     let count = Atomic(0)
@@ -279,7 +279,9 @@ import Testing
   }
 
   /// The trial never reaches the write, so the function is first routed as a read.
-  @Test(arguments: strategies) func aLateBranchStartsTheRunAgain(strategy: String) async throws {
+  @Test(.slow, arguments: strategies) func aLateBranchStartsTheRunAgain(strategy: String)
+    async throws
+  {
     let scenario = try Self.users(strategy) { db, _ in
       _ = try db.rows("SELECT credits FROM users WHERE id = 1")
       guard db.now > Date(timeIntervalSince1970: 1_767_225_602) else { return }
@@ -320,7 +322,7 @@ import Testing
   }
 
   /// The window is shorter than the usual pause between the calls of a replay.
-  @Test func theSearchFindsARaceWithinAShortWindow() async throws {
+  @Test(.slow) func theSearchFindsARaceWithinAShortWindow() async throws {
     let scenario = try Scenario(
       regions: ["a", "b", "c"], strategy: .crdt(),
       invariants: [
@@ -350,7 +352,7 @@ import Testing
     #expect(try await scenario.searchConflicts().verdict(on: "limit") == .violated)
   }
 
-  @Test func aLateBranchCanBeAGap() async throws {
+  @Test(.slow) func aLateBranchCanBeAGap() async throws {
     let scenario = try Scenario(
       regions: ["a", "b", "c"], strategy: .quorum(sqlRows: .cells), duration: .seconds(3),
       invariants: [.init(name: "positive", sql: "SELECT c FROM t WHERE c < 0")],
@@ -368,7 +370,7 @@ import Testing
     #expect(try await scenario.run().scorecard.verdict(on: "positive") == .unknown)
   }
 
-  @Test func aRuleGetsAllRowsWithTheirTypes() async throws {
+  @Test(.slow) func aRuleGetsAllRowsWithTheirTypes() async throws {
     let scenario = try Scenario(
       regions: ["a"], strategy: .asyncPrimary(), duration: .seconds(3),
       invariants: [

@@ -79,7 +79,7 @@ import Testing
     }
   }
 
-  @Test(arguments: FunctionTests.strategies, 1...4 as ClosedRange<UInt64>)
+  @Test(.slow, arguments: FunctionTests.strategies, 1...4 as ClosedRange<UInt64>)
   func theRowsAreEqual(strategy: String, seed: UInt64) async throws {
     var rows: [[[Datum]]] = []
     for twin in try Self.twins(seed: seed, strategy: strategy) {

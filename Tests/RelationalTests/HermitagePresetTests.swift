@@ -198,7 +198,7 @@ import Testing
       ["cockroachdb-zone-survival"],
       ["read-committed": readCommitted, "repeatable-read": snapshot, "default": []])
 
-  @Test(arguments: SampleSize.cases(oneIn: 5, of: postgreSQL + mySQL + others))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 5, of: postgreSQL + mySQL + others))
   func allowsThePublishedAnomalies(_ row: Row) throws {
     for probe in Self.probes {
       let steps: [(client: String, sql: String)] = probe.steps.split(separator: "\n").map {

@@ -88,7 +88,7 @@ import Testing
     #expect(abs(run["availability"] - (1 - 18.0 / 100 * 0.6)) < 0.01 && abs(run["rto"] - 6) < 0.3)
   }
 
-  @Test(arguments: [("null", 6.0), ("2s", 2.0)])
+  @Test(.slow, arguments: [("null", 6.0), ("2s", 2.0)])
   func serviceReturnsWithTheHomeOrWithItsFailover(failover: String, outage: Double) throws {
     let scenario = try Self.bank(
       "homes.failover=\(failover)", "faults=[{at: 1s, for: 6s, isolate: a}]")
@@ -161,7 +161,9 @@ import Testing
   }
 
   /// Each ward has two doctors. Only the two of the last ward have different homes.
-  @Test(arguments: [2, 20]) func theSearchFindsRelatedKeysWithDifferentHomes(blocks: Int) throws {
+  @Test(.slow, arguments: [2, 20]) func theSearchFindsRelatedKeysWithDifferentHomes(blocks: Int)
+    throws
+  {
     let last = 6 * blocks + 1
     let scenario = try Self.bank(
       "workload.data=\"INSERT INTO accounts SELECT i, i / 6 * 3 + i % 3 FROM generate_series(0, \(last - 2)) i; INSERT INTO accounts VALUES (\(last - 1), 999), (\(last), 999); INSERT INTO duty SELECT id, true FROM accounts\"",

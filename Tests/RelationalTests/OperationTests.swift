@@ -69,6 +69,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(oneIn: 2, of: ["{preset: postgres-streaming}", "{kind: raft}"]))
   func ddlIsInTheLog(
     _ strategy: String
@@ -123,7 +124,7 @@ import Testing
     #expect(error.map { "\($0)" }?.contains("it is not known what \(preset) does with it") == true)
   }
 
-  @Test func retainedLogGrowsWithThePartitionUntilTheSlotIsLost() throws {
+  @Test(.slow) func retainedLogGrowsWithThePartitionUntilTheSlotIsLost() throws {
     func run(_ seconds: Int, _ limit: String = "") throws -> Run {
       try simulate(
         scenario(
@@ -220,7 +221,7 @@ import Testing
       ])
   }
 
-  @Test(arguments: 1...SampleSize.of(quick: 1, full: 8))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: 1, full: 8))
   func ddlBesideALoadIsDeterministicAndLosesNothing(seed: Int) throws {
     let steps = [
       "4 a \(Self.addColumn)", "14 b \(Self.addColumn)", "20 a CREATE INDEX ON t (y)",

@@ -65,7 +65,7 @@ import class Splitbrain.TestCluster
     }
   }
 
-  @Test(arguments: [PgbenchExpression.Function.random, .exponential, .gaussian, .zipfian])
+  @Test(.slow, arguments: [PgbenchExpression.Function.random, .exponential, .gaussian, .zipfian])
   func aRandomFunctionHasItsDistribution(function: PgbenchExpression.Function) throws {
     let distribution = try PgbenchDistribution(function, [.integer(1), .integer(10), .double(2.5)])
     var (random, counts) = (Random(seed: 1), [Double](repeating: 0, count: 11))

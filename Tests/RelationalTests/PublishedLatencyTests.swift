@@ -132,7 +132,7 @@ import Testing
   ]
 
   /// A figure is right within a quarter, or within 2 ms.
-  @Test(arguments: figures) func theMedianIsThePublishedOne(figure: Figure) async throws {
+  @Test(.slow, arguments: figures) func theMedianIsThePublishedOne(figure: Figure) async throws {
     let run = try await Scenario.load(Array(figure.yaml.utf8), file: "published.yaml")[0].run()
     let median = try #require(run.scorecard.designs[0][.p50].median) * 1_000
     let nearest = min(max(median, figure.published.lowerBound), figure.published.upperBound)

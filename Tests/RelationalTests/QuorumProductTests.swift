@@ -83,7 +83,7 @@ import Testing
     #expect(search.remedy?.replacedProduct == nil && search.failures.isEmpty)
   }
 
-  @Test(arguments: ["sqlite", "postgresql"], ["none", "paxos"])
+  @Test(.slow, arguments: ["sqlite", "postgresql"], ["none", "paxos"])
   func recoveryIsMeasuredAfterTombstonesHaveExpired(dialect: String, consensus: String) throws {
     let recoveries: [Double] = try ["100ms", "keep"].map { tombstones in
       let scenario: Scenario = try scenario(
@@ -99,7 +99,7 @@ import Testing
   // MARK: DynamoDB
 
   /// An increment precedes its entry in the log, and no other increment overwrites it.
-  @Test(arguments: 1...SampleSize.of(quick: 4, full: 100 as UInt64))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: 4, full: 100 as UInt64))
   func eachRowOfATransactionIsAnAtomicWrite(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "rows")
     let strategy: String = random.pick([

@@ -46,7 +46,7 @@ import Testing
     "SELECT account FROM entries e WHERE amount > (SELECT cutoff FROM accounts WHERE id = e.account) GROUP BY account HAVING account = 1 AND count(*) <> 600",
   ]
 
-  @Test(arguments: 1...SampleSize.of(quick: UInt64(1), full: 40))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: UInt64(1), full: 40))
   func eachStateHasTheWholeQuerysResult(seed: UInt64) throws {
     var random = Random(seed: seed)
     let database = try UserDatabase(

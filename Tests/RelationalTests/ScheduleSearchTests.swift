@@ -189,7 +189,7 @@ import Testing
       condition: "if take runs twice at the same time", calls: 2),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 2, of: races))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 2, of: races))
   func aRaceIsFoundWithItsCauseAndItsFewestCalls(_ race: Race) throws {
     let scenario = try race.scenario(isFixed: false)
     let conflict = try #require(try ConflictSearch(scenario).conflicts.first)
@@ -290,7 +290,7 @@ import Testing
     #expect(search.verdict == (holds ? .holds : .violated), "\(search.gaps)")
   }
 
-  @Test func aRaceWithinATransactionIsNotBlamedOnItsRequest() throws {
+  @Test(.slow) func aRaceWithinATransactionIsNotBlamedOnItsRequest() throws {
     let text = """
       regions: [a]
       strategy: {kind: async-primary}
@@ -396,7 +396,9 @@ import Testing
     return try ConflictSearch(loadFirst(text, file: "test.yaml"))
   }
 
-  @Test(arguments: [false, true]) func aDeadlockIsReportedAndFailsOnlyWithItsRule(isForbidden: Bool)
+  @Test(.slow, arguments: [false, true]) func aDeadlockIsReportedAndFailsOnlyWithItsRule(
+    isForbidden: Bool
+  )
     throws
   {
     let race = Race(

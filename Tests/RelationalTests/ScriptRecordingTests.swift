@@ -28,7 +28,9 @@ import Testing
     }
   }
 
-  @Test(arguments: try Recording.read().pgbench, ["{preset: postgres-streaming}", "{kind: raft}"])
+  @Test(
+    .slow, arguments: try Recording.read().pgbench,
+    ["{preset: postgres-streaming}", "{kind: raft}"])
   func aScriptRunsAsUnderPgbench(script: Script, strategy: String) throws {
     let text = """
       regions: [a]

@@ -96,7 +96,7 @@ import Testing
   }
 
   /// Each call searches its own entries of an index, so a lock on the table would put them in a queue.
-  @Test func aSerialCallLocksOnlyItsSpans() throws {
+  @Test(.slow) func aSerialCallLocksOnlyItsSpans() throws {
     let run = try simulate(
       scenario(
         "",
@@ -109,7 +109,7 @@ import Testing
   }
 
   /// Each call changes one of many rows, so a lock on the table would put them in a queue.
-  @Test(arguments: ["email = :email", "shop = :id"])
+  @Test(.slow, arguments: ["email = :email", "shop = :id"])
   func aSearchInSQLitesDialectLocksItsEntries(condition: String) throws {
     let run = try simulate(
       """

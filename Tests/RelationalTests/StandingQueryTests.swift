@@ -62,6 +62,7 @@ import Testing
 
   /// SQLite is the independent answer. The rows of a subquery that uses no outer row are read once.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3,
       of: [
@@ -137,7 +138,7 @@ import Testing
     #expect(costlyStates.filter { $0.value > 2 } == [:])
   }
 
-  @Test(arguments: [false, true], 1...SampleSize.of(quick: UInt64(1), full: 30))
+  @Test(.slow, arguments: [false, true], 1...SampleSize.of(quick: UInt64(1), full: 30))
   func eachStateHasTheWholeQuerysResult(isPostgreSQL: Bool, seed: UInt64) throws {
     var random = Random(seed: seed)
     let database = try Self.database(isPostgreSQL: isPostgreSQL)

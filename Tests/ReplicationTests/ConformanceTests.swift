@@ -399,6 +399,7 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(oneIn: 480, optimizedOneIn: 12, fullOneIn: 3, of: Conformance.all))
   func messagesAreTheSameInTwoRunsAndThroughTheirWireForm(_ configuration: Conformance) throws {
     let workload = try #require(configuration.workloads.first)

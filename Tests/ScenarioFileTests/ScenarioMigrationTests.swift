@@ -14,9 +14,11 @@ import Testing
       path: "\(folder.standardized.path)/\(name).yaml", overrides: overrides)[0]
   }
 
-  @Test(arguments: [
-    "scale", "durability", "one-continent", "places-rows", "write-size-share", "request-units",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "scale", "durability", "one-continent", "places-rows", "write-size-share", "request-units",
+    ])
   func anOldKeyHasTheEffectOfTheNewOne(name: String) throws {
     let (old, today) = (try Self.fixture(name), try Self.fixture(name + ".today"))
     #expect(old.warnings.contains { $0.contains("is an old key") })

@@ -15,7 +15,7 @@ import Testing
     #expect(run.history.count > 100)
   }
 
-  @Test func theVariantsOfAFileAreCompared() throws {
+  @Test(.slow) func theVariantsOfAFileAreCompared() throws {
     let page = Scratch.path(".html")
     let shop = try Scratch.file(
       """

@@ -18,6 +18,7 @@ import Testing
     """
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 5,
       of: [

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @Suite struct ReferenceTests {
-  @Test(arguments: ReferencePage.allCases)
+  @Test(.slow, arguments: ReferencePage.allCases)
   func isCurrent(page: ReferencePage) throws {
     try expect(page.markdown(), at: "docs/reference/\(page.rawValue).md")
   }

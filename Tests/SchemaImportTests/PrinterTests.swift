@@ -49,7 +49,7 @@ import Testing
     }
   }
 
-  @Test func eachPairOfOperatorsRetainsItsGrouping() throws {
+  @Test(.slow) func eachPairOfOperatorsRetainsItsGrouping() throws {
     let database = try Database("")
     let symbols = [
       "OR", "AND", "=", "<", "IS DISTINCT FROM", "LIKE", "&", "<<", "+", "-", "*", "%", "||",
