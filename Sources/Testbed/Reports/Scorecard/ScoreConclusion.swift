@@ -46,8 +46,11 @@ extension ScoreTable {
 
   /// Whether a design passed although it broke a rule, because the drawn faults left its fault model.
   private func isExcused(_ design: DesignScore) -> Bool {
-    design.hasRandomFaults && design.checksVerdict == .holds && !design.brokenAssumptions.isEmpty
-      && harms(of: design).contains { [.brokenRule, .brokenGuarantee].contains($0.kind) }
+    let hasBrokenRule: Bool = design.checks.contains {
+      let hadToHold: Bool = !["", Validity.violated.rawValue].contains($0.expectation)
+      return $0.subject == .guarantee && $0.violated > 0 && hadToHold
+    }
+    return hasBrokenRule && design.checksVerdict == .holds && !design.brokenAssumptions.isEmpty
   }
 
   private func notPassed(_ status: Validity, _ all: [DesignScore]) -> Conclusion {
