@@ -36,8 +36,10 @@ same() { # NAME LEFT RIGHT
 }
 
 scenario() { # FILE
+  # The tutorial starts from a file that fails.
+  case "$1" in scenarios/templates/tickets.yaml) verdict=1 ;; *) verdict=0 ;; esac
   # In memory, which is twice as fast; that a disk makes the same runs is asked below.
-  expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
+  expect "$1: $seeds seeds" "$verdict" "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
   case "$seeds $1" in "1 scenarios/architectures/"* | "1 scenarios/guides/"* | "1 scenarios/hermitage/"*) return ;; esac
