@@ -29,7 +29,7 @@ import Testing
     #expect(result.findings.last?.worst.status == .accepted)
   }
 
-  @Test func aLogCanConfirmOrContradictAnAssumption() throws {
+  @Test(.slow) func aLogCanConfirmOrContradictAnAssumption() throws {
     func result(_ transactions: [[String]], _ change: (inout AuditAssumptions) -> Void) throws
       -> Audit
     {
@@ -62,7 +62,7 @@ import Testing
     #expect(error?.description.contains("did you mean 'shops'") == true)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 2, of: [true, false])) func aWrittenPlanPasses(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 2, of: [true, false])) func aWrittenPlanPasses(
     hasLog: Bool
   ) throws {
     let folder = Folder()
@@ -113,7 +113,7 @@ import Testing
     #expect(error?.description.contains("bad.yaml:10:1: ") == true)
   }
 
-  @Test func aBaselineFailsOnlyWhatIsNew() throws {
+  @Test(.slow) func aBaselineFailsOnlyWhatIsNew() throws {
     let folder = Folder()
     let (old, more) = (log(transactions: Shop.sales), log(transactions: Shop.holds + Shop.sales))
     let known = try folder.write(

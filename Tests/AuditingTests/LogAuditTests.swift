@@ -41,7 +41,7 @@ import Testing
   static let closing = [["DELETE FROM shops WHERE id = 3"]]
   static let all = log(transactions: sales + holds + orders + closing)
 
-  @Test func hazardsAreFoundWithoutACollisionInTheLog() throws {
+  @Test(.slow) func hazardsAreFoundWithoutACollisionInTheLog() throws {
     let result = try audit(Self.schema, data: Self.data, log: Self.all)
     #expect(result.coverage?.replayed == 8 && result.gaps.isEmpty)
     #expect(
@@ -56,7 +56,7 @@ import Testing
     #expect(result.findings.first { $0.subject == "UNIQUE (name)" }?.worst.status == .unreachable)
   }
 
-  @Test func insertsWithNewKeysAreReadyOnlyIfTheKeysDiffer() throws {
+  @Test(.slow) func insertsWithNewKeysAreReadyOnlyIfTheKeysDiffer() throws {
     #expect(try audit(Self.schema, log: log(transactions: Self.orders)).verdict == .ready)
     let shared = try audit(Self.schema, data: Self.data, log: log(transactions: Self.holds)) {
       $0.settings = []
@@ -72,6 +72,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3,
       of: [
@@ -124,7 +125,7 @@ import Testing
     #expect(text.contains(#"INSERT INTO shops (name) VALUES ('say "hi" 1')"#))
   }
 
-  @Test func redactionLeavesNoLoggedValue() throws {
+  @Test(.slow) func redactionLeavesNoLoggedValue() throws {
     let text = Self.all + log(transactions: [["UPDATE items SET stock = 'secret3' /* secret4 */"]])
     func outputs(redacts: Bool) throws -> String {
       let report = AuditReport(

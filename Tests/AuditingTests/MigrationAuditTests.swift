@@ -43,7 +43,7 @@ import Testing
     #expect(report.text(TextStyle(width: 80)).contains(printed))
   }
 
-  @Test func aDivergedRowShowsOnlyTheColumnsThatDiffer() throws {
+  @Test(.slow) func aDivergedRowShowsOnlyTheColumnsThatDiffer() throws {
     let found = try audit("ALTER TABLE t ADD seen timestamptz DEFAULT now()") {
       $0.rollout = .paused
     }
@@ -76,6 +76,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3,
       of: [
@@ -114,7 +115,7 @@ import Testing
     ("DROP TABLE other CASCADE", "pglogical", .writerFirst),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 16, of: procedures))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 16, of: procedures))
   func findsTheLeastDisruptiveProcedure(migration: String, preset: String, way: RolloutPlan.Way)
     throws
   {
@@ -127,7 +128,7 @@ import Testing
     #expect(try verdict(of: audit.scenario(of: audit.products[0], name: "whole")) == .holds)
   }
 
-  @Test func aPlanStatesTheRolloutOfSeveralFiles() throws {
+  @Test(.slow) func aPlanStatesTheRolloutOfSeveralFiles() throws {
     let folder = Folder()
     let plan = try AuditPlan(
       path: folder.write("plan.yaml", "presets: [pglogical]\nrollout: paused"))
@@ -170,7 +171,7 @@ import Testing
     #expect(hazard.write?.contains("name") == true)
   }
 
-  @Test func leavesOutAlembicsBookkeeping() throws {
+  @Test(.slow) func leavesOutAlembicsBookkeeping() throws {
     let audit = try audit(
       "BEGIN;\nCREATE INDEX i ON t (n);\nUPDATE alembic_version SET version_num='b' WHERE alembic_version.version_num = 'a';\nCOMMIT;"
     )
@@ -179,6 +180,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 10,
       of: [
@@ -254,7 +256,7 @@ import Testing
     }
   }
 
-  @Test func everyFormatHasTheStatementAndTheProcedure() throws {
+  @Test(.slow) func everyFormatHasTheStatementAndTheProcedure() throws {
     let report = MigrationReport(
       try audit("\nALTER TABLE t ADD \"<b>\" text", preset: "pglogical"), file: "m.sql")
     for output in [

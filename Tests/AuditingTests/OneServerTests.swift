@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test func aSingleWriterDoesNotPreventALostUpdate() throws {
+  @Test(.slow) func aSingleWriterDoesNotPreventALostUpdate() throws {
     let racing = try result(sales())
     #expect(racing.verdict == .notReady && racing.pairs.map(\.occursOnOneServer) == [true])
     #expect(try verdict(of: racing.pairs[0].worst.scenario) == .violated)
@@ -56,7 +56,7 @@ import Testing
     #expect(result.verdict == (lock.isEmpty ? .notReady : .readyUnderAssumptions))
   }
 
-  @Test func aCheckBeforeAnInsertNeedsSerializable() throws {
+  @Test(.slow) func aCheckBeforeAnInsertNeedsSerializable() throws {
     let holds = log(transactions: Shop.holds)
     #expect(
       try result(holds) { ($0.lockReads, $0.repeatableRead) = (["all"], ["all"]) }.verdict
@@ -67,7 +67,7 @@ import Testing
       try result(holds) { ($0.singleWriter, $0.serializable) = ([], ["all"]) }.verdict == .notReady)
   }
 
-  @Test func aPlanListsTheRacesWithoutTheirRemedies() throws {
+  @Test(.slow) func aPlanListsTheRacesWithoutTheirRemedies() throws {
     let folder = Folder()
     var options = AuditOptions()
     options.presets = ["pglogical"]

@@ -141,6 +141,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3,
       of: [
@@ -160,6 +161,7 @@ import Testing
 
   /// Release 0.6.0 had one type for both routes, and its plans have the name of that type.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 2,
       of: [

@@ -34,7 +34,7 @@ import Testing
   )
   func of(checker: String) throws { try run(checker) }
 
-  @Test func isolationOfLists() throws { try run("isolation-of-lists") }
+  @Test(.slow) func isolationOfLists() throws { try run("isolation-of-lists") }
 
   @Test(.slow) func isolationOfRegisters() throws { try run("isolation-of-registers") }
 

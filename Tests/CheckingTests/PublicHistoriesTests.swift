@@ -31,6 +31,7 @@ struct PublicHistoriesTests {
   }
 
   @Test(
+    .slow,
     "etcd logs, with both meanings of a failed cas", .enabled(if: PublicHistories.exist("etcd")),
     arguments: SampleSize.cases(oneIn: 2, of: [true, false]))
   func etcd(failedCompareAndSetObserves: Bool) throws {

@@ -44,7 +44,7 @@ import Testing
     #expect(result.output.contains("\nreplay: splitbrain run \(path) --seed 7\nFAILED: "))
   }
 
-  @Test func quietSaysOnlyWhatIsNotAsExpected() throws {
+  @Test(.slow) func quietSaysOnlyWhatIsNotAsExpected() throws {
     let path = try Scratch.file(small + "expect: {linearizable: holds}\n")
     for more in [[], ["--details"], ["--seeds", "3"]] {
       let result = try Tool.run(["run", path, "--quiet"] + more)
@@ -55,7 +55,7 @@ import Testing
     #expect(result.status == 1 && result.output.contains("replay: "))
   }
 
-  @Test func coloursAreWhereTheyAreWanted() throws {
+  @Test(.slow) func coloursAreWhereTheyAreWanted() throws {
     let path = try Scratch.file(small + "expect: {linearizable: holds}\n")
     for more in [[], ["--details"]] {
       let coloured = try Tool.run(["run", path, "--color", "always"] + more).output
@@ -73,7 +73,7 @@ import Testing
     #expect(result.output.contains("had no effect"))
   }
 
-  @Test func badUsageIs64() throws {
+  @Test(.slow) func badUsageIs64() throws {
     #expect(try Tool.run("run").status == 64)
     #expect(try Tool.run("nonsense").status == 64)
     #expect(try Tool.run("run", "x.yaml", "--seeds", "0").status == 64)
@@ -161,7 +161,7 @@ import Testing
     #expect(judged.output.contains("not checked: 0 events of `sleep`, 2 events of `start-node`"))
   }
 
-  @Test func theStarterScenarioRuns() throws {
+  @Test(.slow) func theStarterScenarioRuns() throws {
     let path = Scratch.path(".yaml")
     #expect(try Tool.run("init", path, "--template", "starter").status == 0)
     #expect(try Tool.run("validate", path).status == 0)
@@ -213,7 +213,7 @@ import Testing
 
     """
 
-  @Test func aRunbookIsWrittenDown() throws {
+  @Test(.slow) func aRunbookIsWrittenDown() throws {
     let path = try Scratch.file(runbook)
     let printed = try Tool.run("runbook", path, "--seeds", "2")
     #expect(printed.status == 0 && printed.errors == "")

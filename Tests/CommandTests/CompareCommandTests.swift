@@ -62,7 +62,7 @@ import Testing
         == "splitbrain run \(path) --variant 'one primary' --set 'cell=region:a@long' --seed 3")
   }
 
-  @Test func strategiesByKind() throws {
+  @Test(.slow) func strategiesByKind() throws {
     let plain = """
       regions: [a, b, c]
       strategy: {kind: raft}

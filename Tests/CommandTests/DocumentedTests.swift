@@ -20,7 +20,7 @@ import Testing
     return lines.map { String($0.dropFirst(prefix.count)) }
   }
 
-  @Test func scenariosValidate() throws {
+  @Test(.slow) func scenariosValidate() throws {
     let names = try FileManager.default.contentsOfDirectory(atPath: Self.folder)
       .filter { $0.hasSuffix(".yaml") }
     #expect(names.count > 10)

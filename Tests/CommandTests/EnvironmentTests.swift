@@ -178,7 +178,7 @@ import Testing
     #expect(try Tool.shell("\"$tool\" run /nonexistent.yaml 2>&-").status == 74)
   }
 
-  @Test func aFileWhereAFolderIsNeededIs73() throws {
+  @Test(.slow) func aFileWhereAFolderIsNeededIs73() throws {
     let folder = try Self.folder()
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let file = "\(folder)/file"
@@ -238,7 +238,8 @@ import Testing
     #expect(files.filter { $0.hasSuffix(".jsonl") }.count == 4)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: zip(["INT", "TERM", "HUP"], [130, 143, 129])))
+  @Test(
+    .slow, arguments: SampleSize.cases(oneIn: 3, of: zip(["INT", "TERM", "HUP"], [130, 143, 129])))
   func anEndThatIsAskedForReportsWhatIsDone(_ signal: String, _ status: Int) throws {
     let path = try Scratch.file(Self.small)
     let result = try Tool.shell(
@@ -276,6 +277,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 5,
       of: [

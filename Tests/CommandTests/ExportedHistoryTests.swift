@@ -27,7 +27,7 @@ import Testing
     return (run.errors, "\(folder)/lag-1.history.\(format)")
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["jsonl", "edn", "json"]))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: ["jsonl", "edn", "json"]))
   func overwrittenLossesAreReported(format: String) throws {
     let (warnings, history) = try export(
       "kind: register, mix: {write: 100}", format: format, seeds: 2)

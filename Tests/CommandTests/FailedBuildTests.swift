@@ -100,7 +100,7 @@ import Testing
     #expect(result.status == 0, "\(result.errors)")
   }
 
-  @Test func oneDesignThatMeetsTheRequirementsIsEnough() throws {
+  @Test(.slow) func oneDesignThatMeetsTheRequirementsIsEnough() throws {
     let designs = "\nvariants: [{name: raft}, {name: other, strategy: {kind: OTHER}}]"
     for (other, status) in [("crdt", Int32(0)), ("quorum", 1)] {
       let folder = try Workspace(["s.yaml": Self.slow + designs.replacing("OTHER", with: other)])

@@ -172,7 +172,8 @@ import Testing
       + dice.pick(["", end, end + end])
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: 0..<8)) func everySpellingHasTheSameVerdict(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: 0..<8))
+  func everySpellingHasTheSameVerdict(
     seed: Int
   ) throws {
     var dice = Dice(state: UInt64(seed))

@@ -32,7 +32,7 @@ import Testing
     Self.base + template.replacing("FIRST", with: first).replacing("SECOND", with: second)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 24, of: weighted))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 24, of: weighted))
   func percentagesAreWeights(template: String) throws {
     let spellings = [
       [("80", "20"), ("80%", "20%"), ("'80 %'", "20"), ("0.8", "0.2")],
@@ -65,7 +65,7 @@ import Testing
     #expect(result.json("scenario") == name)
   }
 
-  @Test func aScenarioInJSONRunsAndHasExactColumns() throws {
+  @Test(.slow) func aScenarioInJSONRunsAndHasExactColumns() throws {
     let json =
       #"{"about": "NAME", "regions": ["a", "b"], "strategy": {"kind": "async-primary"}, "#
       + #""workload": {"kind": "register", "think": "50ms"}, "duration": "1s"}"#

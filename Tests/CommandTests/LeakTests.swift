@@ -171,7 +171,7 @@ import Testing
     #expect(try folder.run("cd o; splitbrain run small.yaml").status == 0)
   }
 
-  @Test func anAuditShowsNoMarker() throws {
+  @Test(.slow) func anAuditShowsNoMarker() throws {
     #expect(
       try markers(
         after: "\(Self.audit) --details --html o/p.html --sarif o/p.sarif --markdown o/p.md",
@@ -187,7 +187,7 @@ import Testing
         "audit dump.sql --preset pglogical --format json --out o/hazards") == [])
   }
 
-  @Test func theScenariosOfAnAuditHaveStandInsAndShowTheirHazards() throws {
+  @Test(.slow) func theScenariosOfAnAuditHaveStandInsAndShowTheirHazards() throws {
     #expect(try markers(after: "\(Self.audit) --out o").allSatisfy { $0.hasPrefix("PRIVATE") })
     let statuses = try folder.run(
       "for file in o/pair-*.yaml; do splitbrain run $file --checks-only >/dev/null; echo $?; done")
@@ -234,12 +234,14 @@ import Testing
       result.status == 0 && !(result.output + result.errors).contains("CREDENTIAL"), "\(result)")
   }
 
-  @Test(arguments: [
-    unsupported,
-    "SELECT dblink_exec('host=db.invalid password=CREDENTIAL-1', 'SELECT 1');",
-    "INSERT INTO settings SELECT * FROM dblink('password=CREDENTIAL-1', 'q') AS t (a text, b text);",
-    "CREATE USER MAPPING FOR ops SERVER billing OPTIONS (password 'CREDENTIAL-1",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      unsupported,
+      "SELECT dblink_exec('host=db.invalid password=CREDENTIAL-1', 'SELECT 1');",
+      "INSERT INTO settings SELECT * FROM dblink('password=CREDENTIAL-1', 'q') AS t (a text, b text);",
+      "CREATE USER MAPPING FOR ops SERVER billing OPTIONS (password 'CREDENTIAL-1",
+    ])
   func anErrorQuotesNoCredential(statement: String) throws {
     try (Self.schema + statement).write(
       toFile: folder.path("schema.sql"), atomically: false, encoding: .utf8)

@@ -91,7 +91,7 @@ import Testing
     #expect(try folder.run("cat c.csv").output == curve.csv)
   }
 
-  @Test func shrink() async throws {
+  @Test(.slow) func shrink() async throws {
     let printed = try folder.run(
       "splitbrain shrink \(folder.path("shop.yaml")) --runs 20 --format json")
     let small = try await shop.shrink(runs: 20)

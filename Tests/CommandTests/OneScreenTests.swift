@@ -87,7 +87,7 @@ import Testing
 
     """
 
-  @Test func theAdviceForbidsTheHarm() throws {
+  @Test(.slow) func theAdviceForbidsTheHarm() throws {
     let allowed = try Tool.run("run", Scratch.file(Self.lossy))
     #expect(allowed.status == 0 && allowed.output.contains(/stale\s+(\w+\s+)*reads/))
     let advice = try #require(allowed.output.firstMatch(of: /Add one with (expect: .*)/)).1

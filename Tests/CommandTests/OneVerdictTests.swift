@@ -112,14 +112,16 @@ import Testing
     try loadFirst("regions: [a, b, c]\n" + text, file: "s.yaml")
   }
 
-  @Test(arguments: [
-    // The round trip is longer than the timeout, so two regions never get an answer.
-    "network: {latency: 150ms}\nworkload: {kind: register, timeout: 200ms}",
-    // One request in three is lost on its way, to the end.
-    "network: {latency: 5ms}\nworkload: {kind: register, timeout: 50ms}\nfaults: [{at: 0s, lose: 30%}]",
-    // The server can do half of the requests that are due.
-    "machine: {cpu: 20ms}\nworkload: {kind: register, rate: 100/s, timeout: 500ms}",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      // The round trip is longer than the timeout, so two regions never get an answer.
+      "network: {latency: 150ms}\nworkload: {kind: register, timeout: 200ms}",
+      // One request in three is lost on its way, to the end.
+      "network: {latency: 5ms}\nworkload: {kind: register, timeout: 50ms}\nfaults: [{at: 0s, lose: 30%}]",
+      // The server can do half of the requests that are due.
+      "machine: {cpu: 20ms}\nworkload: {kind: register, rate: 100/s, timeout: 500ms}",
+    ])
   func lostServiceThatDidNotEndFails(settings: String) async throws {
     let scenario = try load("strategy: {kind: async-primary}\nduration: 8s\n" + settings)
     let scorecard = try await scenario.run().scorecard

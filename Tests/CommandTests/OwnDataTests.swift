@@ -32,6 +32,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: ["postgresql", "sqlite"],
     [
       rows, "id, title, copies\n\n1,abcdefgh,3\n\n2,,4\n3,\"\",5\n",
@@ -42,13 +43,15 @@ import Testing
     #expect(result.status == 0, "\(result.output)\(result.errors)")
   }
 
-  @Test(arguments: [
-    "COPY books FROM stdin WITH (FORMAT csv, HEADER);\n\(rows)\\.\n",
-    "COPY books FROM stdin (FORMAT csv, DELIMITER '|', NULL 'x', QUOTE '$', ESCAPE '!');\n1|$a!$cdefgh$|3\n2|x|4\n3||5\n\\.\n",
-    "\\copy books FROM 'b.csv' CSV HEADER\n",
-    "\\copy books(id, title, copies) from b.csv with (format csv, header match);",
-    "COPY books FROM 'b.csv' DELIMITER AS ',' CSV HEADER;\nDELETE FROM books WHERE id = 9;",
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      "COPY books FROM stdin WITH (FORMAT csv, HEADER);\n\(rows)\\.\n",
+      "COPY books FROM stdin (FORMAT csv, DELIMITER '|', NULL 'x', QUOTE '$', ESCAPE '!');\n1|$a!$cdefgh$|3\n2|x|4\n3||5\n\\.\n",
+      "\\copy books FROM 'b.csv' CSV HEADER\n",
+      "\\copy books(id, title, copies) from b.csv with (format csv, header match);",
+      "COPY books FROM 'b.csv' DELIMITER AS ',' CSV HEADER;\nDELETE FROM books WHERE id = 9;",
+    ])
   func copyLoadsCSV(_ sql: String) throws {
     let result = try run(data: "load.sql", files: ["load.sql": sql, "b.csv": Self.rows])
     #expect(result.status == 0, "\(result.output)\(result.errors)")
@@ -61,13 +64,15 @@ import Testing
     #expect(result.status == 0, "\(result.output)\(result.errors)")
   }
 
-  @Test(arguments: [
-    ("books.csv", "6,x\n", "books.csv:6:1: expected 3 columns, found 2"),
-    ("books.csv", "6,\"x,1\n", "books.csv:6:3: this quoted cell has no closing quote"),
-    ("books.csv", "6,x,NA\n", "books.csv:6:5: column copies: "),
-    ("load.sql", "6,x,many\n", "books.csv:6:1: "), ("load.sql", "", "load.sql:3:13: "),
-    ("[books.csv, load.sql]", "", "books.csv:2:1: duplicate key"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("books.csv", "6,x\n", "books.csv:6:1: expected 3 columns, found 2"),
+      ("books.csv", "6,\"x,1\n", "books.csv:6:3: this quoted cell has no closing quote"),
+      ("books.csv", "6,x,NA\n", "books.csv:6:5: column copies: "),
+      ("load.sql", "6,x,many\n", "books.csv:6:1: "), ("load.sql", "", "load.sql:3:13: "),
+      ("[books.csv, load.sql]", "", "books.csv:2:1: duplicate key"),
+    ])
   func anErrorHasItsFileAndLine(data: String, more: String, expected: String) throws {
     let sql = "-- rows\n\\copy books FROM 'books.csv' CSV HEADER\nINSERT INTO nothing VALUES (1);"
     let result = try run(data: data, files: ["books.csv": Self.rows + more, "load.sql": sql])
@@ -176,7 +181,7 @@ import Testing
     #expect(result.status == 2 && result.output.contains("Gap at d.sql"), "\(result.output)")
   }
 
-  @Test func aGapIsInEveryFormOfARun() throws {
+  @Test(.slow) func aGapIsInEveryFormOfARun() throws {
     let scenario = """
       regions: [a, b]
       strategy: {kind: crdt}

@@ -24,7 +24,7 @@ import Testing
     "cc92fd0f", "1122397b", "3eb503cf", "a7ca9727", "90e0973e", "65076d6e",
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 5, of: releases))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 5, of: releases))
   func aPlanPasses(release: String) throws {
     let result = try audit("\(Self.log) --plan plan.yaml", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")
@@ -43,7 +43,7 @@ import Testing
     ("65076d6e", "\(log) --baseline baseline.json"),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: baselines))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 8, of: baselines))
   func aBaselineHasEveryHazard(release: String, options: String) throws {
     let result = try audit("--preset pglogical \(options)", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")

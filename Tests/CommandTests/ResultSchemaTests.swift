@@ -105,7 +105,7 @@ import Testing
     }
   }
 
-  @Test func soAreVerdictsOnHistories() throws {
+  @Test(.slow) func soAreVerdictsOnHistories() throws {
     let line =
       #"{"process": 0, "call": 1, "return": 2, "f": "write", "key": "x", "value": 7, "ok": true}"#
     let stale =

@@ -142,7 +142,9 @@ import Testing
   }
 
   /// The trigger must not fire again for the rows that the file has.
-  @Test(arguments: ["", ", data: shop.db"]) func aDatabaseFileBringsItsRows(data: String) throws {
+  @Test(.slow, arguments: ["", ", data: shop.db"]) func aDatabaseFileBringsItsRows(data: String)
+    throws
+  {
     let workspace = try Workspace([
       "s.yaml": """
       regions: [a]

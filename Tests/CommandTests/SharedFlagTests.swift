@@ -64,7 +64,7 @@ import Testing
     #expect(markdown.output.contains(/^(#|```)/) && markdown.status == text.status)
   }
 
-  @Test func whyAndShrinkReplayTheirRunOnEitherStore() throws {
+  @Test(.slow) func whyAndShrinkReplayTheirRunOnEitherStore() throws {
     for command in ["why --seeds 2 --futures 1", "shrink --runs 3"] {
       let line = "\(command) s.yaml \(Self.flags) --seed 7"
       let result = try json(line + " --store sqlite")
@@ -94,7 +94,7 @@ import Testing
       again.status == 1 && again.json("violation.clients") == found[0].json("violation.clients"))
   }
 
-  @Test func sweepsMergesAndResultsHaveOneSummary() throws {
+  @Test(.slow) func sweepsMergesAndResultsHaveOneSummary() throws {
     let sweep = "sweep s.yaml --set duration=1s --seed 5 --seeds 2 --store memory"
     let whole = try json("\(sweep) --out all.db")
     #expect(

@@ -144,7 +144,7 @@ import Testing
 
   // MARK: Results files
 
-  @Test func aReplayAfterAnEditGivesTheSweptRun() throws {
+  @Test(.slow) func aReplayAfterAnEditGivesTheSweptRun() throws {
     let result = try shell(
       """
       splitbrain() { sb "$@"; }

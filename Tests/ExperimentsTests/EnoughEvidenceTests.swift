@@ -19,7 +19,7 @@ import Testing
     """
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(1), full: 30))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(1), full: 30))
   func aPercentileOfRareWritesIsThatOfMany(seed: UInt64) throws {
     var random: Random = Random(seed: seed, stream: "share")
     let text: String = Self.rareWrites(oneIn: 4 + random.below(SampleSize.of(quick: 4, full: 200)))
@@ -29,7 +29,7 @@ import Testing
     #expect((0.085...0.101).contains(try #require(finding.worst)))
   }
 
-  @Test func writesThatAreTooRareLeaveItUnknown() throws {
+  @Test(.slow) func writesThatAreTooRareLeaveItUnknown() throws {
     let finding: Finding = try decide(
       Self.rareWrites(oneIn: 1_000_000), ["requirements.steady-write-p99=1s"]
     ).findings[0]

@@ -136,7 +136,7 @@ import Testing
     #expect(entry["rto"]?.verdict == verdict)
   }
 
-  @Test func aKindOfFailureCanReplaceARequirement() throws {
+  @Test(.slow) func aKindOfFailureCanReplaceARequirement() throws {
     let entry = try decide(
       threeRegions + """
         strategy: {kind: crdt, lag: 1s}

@@ -59,13 +59,15 @@ import Testing
     #expect((times.max() ?? 0) - (times.min() ?? 0) < 0.3, "\(times)")
   }
 
-  @Test(arguments: [
-    ("outage: [us-east-1a, us-east-1b]", ["us-east-1a", "us-east-1b"]),
-    ("outage: us-east-1", ["us-east-1"]),
-    ("route-away: us-east-1b", ["us-east-1b"]),
-    ("route-away: us-east-1", ["us-east-1"]),
-    ("health-check-lies: us-east-1a, says: unhealthy", ["us-east-1a"]),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("outage: [us-east-1a, us-east-1b]", ["us-east-1a", "us-east-1b"]),
+      ("outage: us-east-1", ["us-east-1"]),
+      ("route-away: us-east-1b", ["us-east-1b"]),
+      ("route-away: us-east-1", ["us-east-1"]),
+      ("health-check-lies: us-east-1a, says: unhealthy", ["us-east-1a"]),
+    ])
   func recordsChangeOnlyWithAllZones(fault: String, dropped: [String]) throws {
     let traffic: String =
       "traffic={policy: failover, ttl: 1s, \(Self.fastChecks), load-balancer: {interval: 1s}}"

@@ -14,7 +14,7 @@ import Testing
     duration: 12s
     """
 
-  @Test func aRunOverItsBudgetIsAbandoned() throws {
+  @Test(.slow) func aRunOverItsBudgetIsAbandoned() throws {
     let plain = try run(Self.blindWrites)
     var options = RunOptions.forSearching
     options.workLimit =

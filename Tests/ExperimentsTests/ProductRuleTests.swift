@@ -45,7 +45,7 @@ import Testing
       """
     }
 
-    @Test(arguments: seeds) func aBillFollowsTheVendorsFormula(seed: Int) throws {
+    @Test(.slow, arguments: seeds) func aBillFollowsTheVendorsFormula(seed: Int) throws {
       var random = Random(seed: UInt64(seed), stream: "bill")
       let rows: Int = 1 + random.below(3)
       let record: Int = random.pick([60, 700, 1_024, 3_000, 9_000])

@@ -31,7 +31,7 @@ import Testing
     "{name: raft, strategy: {kind: raft, preferred: a}}",
   ]
 
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(1), full: 24))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(1), full: 24))
   func theRecommendationSurvivesAnotherSampleRateAndOrder(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "order")
     let rate = random.pick([1, 2, 4, 8, 20, 40])
@@ -42,7 +42,7 @@ import Testing
     #expect(decision.ranking.map(\.candidate.name) == ["primary", "raft"], "\(text)")
   }
 
-  @Test func aSampleWithoutRequestsLeavesTheVerdictToTheRealLoad() throws {
+  @Test(.slow) func aSampleWithoutRequestsLeavesTheVerdictToTheRealLoad() throws {
     let text = Self.scenario(rate: 1, scale: 144_000, designs: ["{name: raft}"])
     let entry = try decide(text, ["workload.rate=1/h"])
     #expect(entry.candidate.samples[0].load.requests == 0)

@@ -14,10 +14,12 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("aws", "us-east-1, eu-west-1, ap-southeast-1"), ("aws", "us-east-1a, us-east-1b, us-west-2"),
-    ("gcp", "us-east4, europe-west1-b, asia-east1"), ("azure", "eastus, ukwest, japaneast"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("aws", "us-east-1, eu-west-1, ap-southeast-1"), ("aws", "us-east-1a, us-east-1b, us-west-2"),
+      ("gcp", "us-east4, europe-west1-b, asia-east1"), ("azure", "eastus, ukwest, japaneast"),
+    ])
   func namesGiveTheRunOfThePreset(cloud: String, regions: String) throws {
     let text: String = "regions: [\(regions)]\nstrategy: {kind: raft}\nduration: 1s"
     #expect(try run(text).digest == run(text, ["network.preset=\(cloud)"]).digest)

@@ -16,6 +16,7 @@ import Testing
   private static let standby = "{kind: async-primary, failover: automatic}"
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 4,
       of: [

@@ -63,10 +63,12 @@ import Testing
     """
 
   /// Only a copy can bring the write to the new data center, because the old one is destroyed.
-  @Test(arguments: [
-    ("true", "", Validity.holds), ("false", "{at: 2s, rebuild: [d, e, f]},", .holds),
-    ("false", "", .violated),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("true", "", Validity.holds), ("false", "{at: 2s, rebuild: [d, e, f]},", .holds),
+      ("false", "", .violated),
+    ])
   func aDataCenterIsReplaced(bootstrap: String, rebuild: String, verdict: Validity) throws {
     let outages = ["a", "b", "c"].map { "{at: 5s, outage: \($0)}" }.joined(separator: ", ")
     let faults =

@@ -59,6 +59,7 @@ import Testing
 
   /// One instance serves 60 requests a second, so the 200 need four.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 4,
       of: [

@@ -109,7 +109,7 @@ import Testing
     #expect(try circumstances.hold(in: run, changed) == isAccepted)
   }
 
-  @Test func whatDidNotBreakIsNotShrunk() throws {
+  @Test(.slow) func whatDidNotBreakIsNotShrunk() throws {
     let scenario = try Scenario.load(Array(Self.unfenced.utf8), file: "unfenced.yaml")[0]
     #expect(try Shrinker(scenario, seed: 5, check: "converged", threads: 1) == nil)
     #expect(throws: UnknownCheck.self) {

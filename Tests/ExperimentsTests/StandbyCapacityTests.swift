@@ -58,7 +58,7 @@ import Testing
     #expect(finding.worst == rto && finding.evidence?.level.rawValue == mark)
   }
 
-  @Test(arguments: [(0.1, Validity.violated), (0.2, .holds)])
+  @Test(.slow, arguments: [(0.1, Validity.violated), (0.2, .holds)])
   func aVendorsNodesLimitTheLoad(size: Double, verdict: Validity) throws {
     // A node serves 2,700 writes a second.
     let text = """

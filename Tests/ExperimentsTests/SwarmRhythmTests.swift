@@ -57,7 +57,7 @@ import Testing
     }
   }
 
-  @Test func everyEpisodeIsDrawnAndStaysInsideTheFaultModel() throws {
+  @Test(.slow) func everyEpisodeIsDrawnAndStaysInsideTheFaultModel() throws {
     let swarm = try swarm("raft")
     let variations = (1...60).compactMap { swarm.episodeVariation($0, faultsAlone: true) }
     let faults = variations.map { $0.faults.joined() }

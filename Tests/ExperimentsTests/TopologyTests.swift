@@ -91,7 +91,7 @@ import Testing
     #expect(run.verdict == .holds && !primaries(run).contains("us-west-2"))
   }
 
-  @Test(arguments: [("endpoint", false), ("database", true)])
+  @Test(.slow, arguments: [("endpoint", false), ("database", true)])
   func onlyChecksOfTheDatabaseMoveClientsFromAnIsolatedRegion(depth: String, recovers: Bool) throws
   {
     let text = threeRegions + "strategy: {kind: raft}\nfaults: [{at: 2s, for: 18s, isolate: a}]"

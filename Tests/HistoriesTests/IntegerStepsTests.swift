@@ -40,7 +40,7 @@ import Testing
   }
 
   /// The first thousand events are looked at in the general way before: so also after them.
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: values))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 8, of: values))
   func asTheGeneralWay(_ value: String) {
     let long = [0, 2].map { Array(repeating: Self.values[$0], count: 501) }
     for before in Self.values.map({ [$0] }) + long {

@@ -102,6 +102,7 @@ struct RoundTripTests {
   }
 
   @Test(
+    .slow,
     "every format that can be written",
     arguments: SampleSize.cases(oneIn: 3, of: [HistoryFormat.jsonLines, .edn, .json]))
   func roundTrip(format: HistoryFormat) throws {

@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  @Test(arguments: seeds) func agreesWithTheRecoveryTimes(seed: UInt64) throws {
+  @Test(.slow, arguments: seeds) func agreesWithTheRecoveryTimes(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "availability")
     let strategy = random.pick([
       "async-primary, failover: automatic", "raft, preferred: a", "chain, failover: automatic",
@@ -70,7 +70,7 @@ import Testing
   }
 
   /// A probe that timed out in one partition is sent again just in time for the next.
-  @Test(arguments: 1...SampleSize.of(quick: UInt64(2), full: 20))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: UInt64(2), full: 20))
   func partitionsAsLongAsTheTimeoutAreSeparateOutages(seed: UInt64) throws {
     let run = try run(
       """

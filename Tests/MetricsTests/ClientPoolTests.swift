@@ -20,7 +20,7 @@ import Testing
   }
 
   /// The clients of two of three regions get no answer for a third of the run.
-  @Test(arguments: [1, 100]) func throughputShowsAPartition(clients: Int) throws {
+  @Test(.slow, arguments: [1, 100]) func throughputShowsAPartition(clients: Int) throws {
     let run = try run(
       """
       regions: [a, b, c]
@@ -33,7 +33,7 @@ import Testing
     #expect(abs(run["throughput"] / 60 - run["served-requests"]) < 0.06)
   }
 
-  @Test func routedClientsFailOverAlikeInAnyNumber() throws {
+  @Test(.slow) func routedClientsFailOverAlikeInAnyNumber() throws {
     let runs: [Run] = try [2, 200].map { clients in
       try run(
         """

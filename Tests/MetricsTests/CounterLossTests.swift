@@ -8,7 +8,7 @@ import Testing
   private static let seeds = 0..<SampleSize.of(quick: UInt64(4), full: 300)
 
   /// Region b loses the increments that it acknowledged while it was cut off.
-  @Test(arguments: seeds) func aLostDiskLosesTheUnsentIncrements(seed: UInt64) throws {
+  @Test(.slow, arguments: seeds) func aLostDiskLosesTheUnsentIncrements(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "counters")
     let fault = random.pick(["for: 500ms, bit-rot: b", "outage: b"])
     let text = """
@@ -35,7 +35,7 @@ import Testing
   }
 
   /// One round of Paxos can store the increments of two proposers.
-  @Test(arguments: seeds) func consensusLosesNoIncrement(seed: UInt64) throws {
+  @Test(.slow, arguments: seeds) func consensusLosesNoIncrement(seed: UInt64) throws {
     let run = try run(
       """
       regions: [a, b, c]

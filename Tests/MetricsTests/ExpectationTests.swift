@@ -107,6 +107,7 @@ import Testing
 
   /// Every name that `expect` knows, on every workload: a line in the report, or an error at its place.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 9, of: Catalog.standard.workloads.map { $0.name }.filter { $0 != "sql" }))
   func nothingThatIsExpectedIsPassedOver(_ workload: String) throws {

@@ -208,7 +208,7 @@ import Testing
   }
 
   /// An alarm by a clock that drifts goes off when that clock says so, not a moment before.
-  @Test(arguments: ["200ppm", "1%"])
+  @Test(.slow, arguments: ["200ppm", "1%"])
   func aLogThatLagsLeavesByEveryClock(drift: String) throws {
     for seed in 1...12 as ClosedRange<UInt64> {
       let run = try run(

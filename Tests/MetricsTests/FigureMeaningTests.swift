@@ -115,7 +115,7 @@ import Testing
   }
 
   /// An order that was drawn too late tells nothing of what it would have done.
-  @Test func whatComesTooLateIsTold() throws {
+  @Test(.slow) func whatComesTooLateIsTold() throws {
     let run = try runScenario(
       """
       regions: [a, b, c]
@@ -205,7 +205,7 @@ import Testing
   }
 
   /// Who does not notice conflicts has no number of them, not even 0.
-  @Test func conflictsAreCountedOrNoFigure() throws {
+  @Test(.slow) func conflictsAreCountedOrNoFigure() throws {
     func conflicts(_ strategy: String) throws -> Int? {
       try runScenario(
         """

@@ -30,7 +30,7 @@ import Testing
     #expect(text.fields == nil)
   }
 
-  @Test func reportingProgressDoesNotChangeTheRun() throws {
+  @Test(.slow) func reportingProgressDoesNotChangeTheRun() throws {
     let scenario = try scenarios(
       """
       regions: [a, b, c]

@@ -27,7 +27,7 @@ import Testing
   }
 
   /// A live run has a fixed pool. One client with a constant service time S at utilization ρ is an M/D/1 queue, whose mean wait is ρS / (2 (1 - ρ)).
-  @Test func aBusyPoolQueuesAsTheoryPredicts() throws {
+  @Test(.slow) func aBusyPoolQueuesAsTheoryPredicts() throws {
     let scenario = try scenarios(
       """
       regions: [a]

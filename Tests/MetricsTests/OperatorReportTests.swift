@@ -68,7 +68,8 @@ import Testing
     #expect(run["replication-lag"] == .infinity)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: Catalog.standard.strategies.map { $0.name }))
+  @Test(
+    .slow, arguments: SampleSize.cases(oneIn: 8, of: Catalog.standard.strategies.map { $0.name }))
   func restoringAllRegionsLosesTheWritesSinceTheBackup(strategy: String) throws {
     let fault = "{at: 3s, for: 500ms, restore: all, as-of: 1s}"
     let text = text("kind: \(strategy)", "register, keys: 100000", latency: 1, faults: fault)

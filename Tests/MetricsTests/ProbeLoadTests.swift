@@ -39,7 +39,7 @@ import Testing
     #expect(abs(try run(text)["rto"] - 600) < 0.5)
   }
 
-  @Test func aDesignThatLosesNothingGetsFewTracers() throws {
+  @Test(.slow) func aDesignThatLosesNothingGetsFewTracers() throws {
     let rest = """
       workload: {kind: register, keys: 3, rate: 5/s, timeout: 1s}
       duration: 8s

@@ -25,6 +25,7 @@ import Testing
     """
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 4,
       of: [
@@ -83,7 +84,7 @@ import Testing
   private static let synchronous =
     "failover: automatic, acknowledge: one, promote-only-synchronous: true"
 
-  @Test(arguments: ["a, b, c", "a, b, c, d, e"])
+  @Test(.slow, arguments: ["a, b, c", "a, b, c, d, e"])
   func theSynchronousStandbyIsPromoted(regions: String) throws {
     let run = try run(Self.scenario(regions, Self.synchronous, "faults: [{at: 3s, outage: a}]"))
     #expect(run.lost == 0 && run["rto-first"] < 4)

@@ -59,7 +59,7 @@ import Testing
 
   private func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
 
-  @Test func asynchronousPostgres() throws {
+  @Test(.slow) func asynchronousPostgres() throws {
     let (run, all) = try operations("preset: postgres-streaming")
     // Only a read on a standby can be stale.
     let reads = all.filter { $0.function == .read }
@@ -92,6 +92,7 @@ import Testing
 
   /// Everything that the isolated primary acknowledges is lost.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 2, of: ["set, mix: {insert: 100}", "register, mix: {write: 100}", "counter"]))
   func asynchronousPostgresAtAPromotion(workload: String) throws {
@@ -109,7 +110,7 @@ import Testing
     expect(run.lost, near: Double(acknowledged), within: 0.05, "lost writes")
   }
 
-  @Test func etcdInSteadyState() throws {
+  @Test(.slow) func etcdInSteadyState() throws {
     let all = try operations("preset: etcd, preferred: a", network: "{latency: 100ms}").all
     expect(latency(50, all, .write, at: 0), near: 209, within: 0.05, "write p50, leader")
     expect(latency(50, all, .write, at: 1), near: 416, within: 0.05, "write p50, follower")

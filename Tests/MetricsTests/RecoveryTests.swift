@@ -32,6 +32,7 @@ import Testing
 
   /// The standby is promoted 30 s after the outage, if the run lasts that long.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 4,
       of: [
@@ -122,7 +123,7 @@ import Testing
     #expect(Sample(run)[.rto] ?? 0 < 5)
   }
 
-  @Test func probesChangeNothingInTheMeasuredRun() throws {
+  @Test(.slow) func probesChangeNothingInTheMeasuredRun() throws {
     let scenario = try scenarios(
       """
       regions: [us-east-1, us-west-2, eu-west-1]

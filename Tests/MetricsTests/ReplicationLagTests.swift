@@ -156,7 +156,7 @@ import Testing
   }
 
   /// The link needs 80 s or 800 s for 20 writes, which is longer than the harness's own limits.
-  @Test(arguments: [2_000, 200]) func theRunWaitsForABacklog(bitsPerSecond: Int) throws {
+  @Test(.slow, arguments: [2_000, 200]) func theRunWaitsForABacklog(bitsPerSecond: Int) throws {
     let script = (0..<20).map {
       "{at: \(100 + $0 * 10)ms, client: a/0, op: write, key: k\($0), value: 1}"
     }

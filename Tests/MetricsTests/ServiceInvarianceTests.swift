@@ -32,7 +32,7 @@ import Testing
   // MARK: Limits on percentiles
 
   /// The primary is gone for 2.5 % of the run, which misses a p99 and meets a p95.
-  @Test(arguments: seeds, ["crash", "outage", "pause"])
+  @Test(.slow, arguments: seeds, ["crash", "outage", "pause"])
   func aLimitCountsTheLostTime(seed: UInt64, form: String) throws {
     var random: Random = Random(seed: seed, stream: "limit/\(form)")
     let text: String = """
@@ -68,7 +68,7 @@ import Testing
   }
 
   /// A frozen primary serves nobody for 4 s of 20, whether or not the clients give up meanwhile.
-  @Test(arguments: seeds, ["1s", "3s", "60s"])
+  @Test(.slow, arguments: seeds, ["1s", "3s", "60s"])
   func aLongTimeoutHidesNoOutage(seed: UInt64, timeout: String) throws {
     var random: Random = Random(seed: seed, stream: "patience")
     let text: String = """
@@ -151,6 +151,7 @@ import Testing
   /// An update is a read and a compare-and-set, of which only the second fails. An increment fails
   /// with its read.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 2,
       of: [

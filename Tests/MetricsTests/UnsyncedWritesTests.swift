@@ -53,7 +53,7 @@ import Testing
     #expect(run.lost > 0 && run["rpo"] <= 8.1)
   }
 
-  @Test func onlyACrashBreaksTheAssumption() throws {
+  @Test(.slow) func onlyACrashBreaksTheAssumption() throws {
     let workload: String = Self.workloads[0]
     #expect(try blackout(at: [], seconds: 2, workload: workload).brokenAssumptions.isEmpty)
     let crashed = try blackout(at: [1], seconds: 3, workload: workload)

@@ -102,6 +102,7 @@ import Testing
   ]
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(oneIn: 8, of: cases.indices.filter { canRun(cases[$0].scenario) }))
   func recoveryNeedsAWorkingWorkload(number: Int) throws {
     let (name, scenario, rto) = Self.cases[number]
@@ -110,7 +111,7 @@ import Testing
     #expect(run.measures.recovery.outages.map(\.isSurvived) == [rto != Self.never], "\(name)")
   }
 
-  @Test func aSmallPoolHidesNoOverload() throws {
+  @Test(.slow) func aSmallPoolHidesNoOverload() throws {
     let run = try run(Self.hotRow(clients: 4))
     #expect(run["rto"] == .infinity && run.measures.recovery.outages.map(\.isSurvived) == [false])
   }

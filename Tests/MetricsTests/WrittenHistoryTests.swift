@@ -156,7 +156,7 @@ private struct WrittenOperation {
   }
 
   /// `check` knows only the history, and its latency agrees with that of the run.
-  @Test func checkCountsRefusalsToo() throws {
+  @Test(.slow) func checkCountsRefusalsToo() throws {
     let text: String = DrawnShop(1).text(clientsTimes: 1).replacing(/faults: .*/, with: "")
     let (_, run) = try simulate(text, seed: 1)
     guard case .value(let writes) = HistoryMetrics(run.history).writeLatency else {

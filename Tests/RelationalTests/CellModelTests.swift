@@ -60,7 +60,9 @@ private func model(_ statements: [Statement], expiredUntil: Int) -> String {
 
 @Suite struct CellModelTests {
   /// Seed 276 updates a row that its own transaction has inserted.
-  @Test(arguments: Set(1...SampleSize.of(quick: 12, full: 3_000 as UInt64)).union([276]).sorted())
+  @Test(
+    .slow, arguments: Set(1...SampleSize.of(quick: 12, full: 3_000 as UInt64)).union([276]).sorted()
+  )
   func drawnHistoriesEndAsTheModelSays(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "cells")
     let skews = ["a": 0, "b": 730, "c": 1_460]

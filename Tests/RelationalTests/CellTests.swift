@@ -100,6 +100,7 @@ private let dialects = ["sqlite", "postgresql"]
     "SELECT id, coalesce(name, '-'), coalesce(credit, '-'), coalesce(visits, 0) FROM users"
 
   @Test(
+    .slow,
     arguments: [
       ("INSERT INTO users VALUES (2, 'bob', 1, 0)", 1), ("DELETE FROM users WHERE id = 1", 1),
       ("UPDATE users SET name = 'eve', credit = 3 WHERE id = 1", 1),

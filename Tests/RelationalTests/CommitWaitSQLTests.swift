@@ -81,7 +81,7 @@ import Testing
     #expect(audits.committed > 10 && audits.failures.isEmpty)
   }
 
-  @Test(arguments: 1...SampleSize.of(quick: 1, full: 20))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: 1, full: 20))
   func transfersAreStrictlySerializableUnderFaults(seed: Int) throws {
     let run: Run = try simulate(
       text(

@@ -119,13 +119,13 @@ import Testing
     "kind: async-primary", "kind: raft, preferred: a", "kind: commit-wait, leaders: a",
   ]
 
-  @Test(arguments: leaders + ["kind: quorum"])
+  @Test(.slow, arguments: leaders + ["kind: quorum"])
   func eachFarStatementTakesARoundTrip(strategy: String) throws {
     let extra = try time(ofChain: 9, strategy) - time(ofChain: 3, strategy)
     #expect((0.3..<0.33).contains(extra))
   }
 
-  @Test(arguments: leaders)
+  @Test(.slow, arguments: leaders)
   func besideTheDataStatementsTakeNoRoundTrip(strategy: String) throws {
     let times = try [3, 9].map { try time(ofChain: $0, strategy, workload: "runs: beside-data,") }
     #expect(times[0] >= 0.05 && times[1] - times[0] < 0.03)

@@ -40,13 +40,15 @@ import Testing
   }
 
   /// PostgreSQL 18 and MySQL 9.6 both lose this update at their default levels.
-  @Test(arguments: [
-    ("postgres-streaming", accounts),
-    (
-      "mysql-semi-sync",
-      "CREATE TABLE `t` (`id` int NOT NULL, `n` int, PRIMARY KEY (`id`)) ENGINE=InnoDB"
-    ),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("postgres-streaming", accounts),
+      (
+        "mysql-semi-sync",
+        "CREATE TABLE `t` (`id` int NOT NULL, `n` int, PRIMARY KEY (`id`)) ENGINE=InnoDB"
+      ),
+    ])
   func aPresetLosesTheUpdateThatItsProductLoses(preset: String, schema: String) throws {
     let rule =
       "invariants: [{name: once, over: responses, sql: SELECT n FROM \"add\" GROUP BY n HAVING count(*) > 1}]"
@@ -103,7 +105,7 @@ import Testing
         == .sqlite)
   }
 
-  @Test func theShopOfEarlierReleasesStillRuns() throws {
+  @Test(.slow) func theShopOfEarlierReleasesStillRuns() throws {
     let path = PostgreSQLScript.root.appending(path: "scenarios/sql/shop.yaml")
     let lines = try String(contentsOf: path, encoding: .utf8).split(separator: "\n")
     let stored = lines.filter { !$0.contains("isolation:") }.joined(separator: "\n")

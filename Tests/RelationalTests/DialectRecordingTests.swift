@@ -46,7 +46,7 @@ import Testing
     }
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: try cases())) func equalsPostgreSQL(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 8, of: try cases())) func equalsPostgreSQL(
     _ recorded: Case
   ) throws {
     var script = PostgreSQLScript(

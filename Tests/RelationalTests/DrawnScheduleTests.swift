@@ -95,12 +95,12 @@ import Testing
     #expect(found.isEmpty, "\(found)")
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 19, of: try replays("postgresql-schedules")))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 19, of: try replays("postgresql-schedules")))
   func equalsPostgreSQL(_ replay: Replay) throws {
     try check(replay)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 13, of: try replays("mysql-schedules")))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 13, of: try replays("mysql-schedules")))
   func equalsMySQL(_ replay: Replay) throws { try check(replay) }
 
   @Test(arguments: try replays("galera-races"))

@@ -108,11 +108,13 @@ import Testing
         && advice.search.toCoordinate == [])
   }
 
-  @Test(arguments: [
-    ("n + 1", true), ("CASE WHEN :id = 1 THEN n - 2 ELSE n END", true),
-    ("coalesce(n, 0) + :id", true),
-    ("100 + 10 * :id", false), (":id - 1", false), ("1 - n", false),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("n + 1", true), ("CASE WHEN :id = 1 THEN n - 2 ELSE n END", true),
+      ("coalesce(n, 0) + :id", true),
+      ("100 + 10 * :id", false), (":id - 1", false), ("1 - n", false),
+    ])
   func onlyAnAdditionToAStoredValueIsACounter(value: String, isCounter: Bool) throws {
     let scenario = try Self.design(
       "workload.transactions.0.sql='UPDATE accounts SET n = \(value) WHERE id = :id'"

@@ -187,7 +187,7 @@ import Testing
     #expect(try await cluster.scenario.run().query(query, in: "a") == rows)
   }
 
-  @Test(arguments: ["raft", "crdt", "commit-wait"], dialects)
+  @Test(.slow, arguments: ["raft", "crdt", "commit-wait"], dialects)
   func aViolatedConstraintCanBeCaught(strategy: String, dialect: ScenarioPart.Dialect) throws {
     let cluster = try TestCluster(Self.users(strategy, dialect, Self.checkThenUse))
     try cluster.advance(by: .seconds(3))
@@ -212,7 +212,9 @@ import Testing
       ])
   }
 
-  @Test(arguments: dialects) func aMistakeIsAnErrorEvenIfItIsCaught(dialect: ScenarioPart.Dialect) {
+  @Test(.slow, arguments: dialects) func aMistakeIsAnErrorEvenIfItIsCaught(
+    dialect: ScenarioPart.Dialect
+  ) {
     let mistakes: [(Function, String)] = [
       ({ db, _ in _ = try? db.rows("SELECT credit FROM users") }, "credit"),
       ({ db, _ in _ = try? db.rows("SELECT credits FROM users")[0].int("credit") }, "credit"),

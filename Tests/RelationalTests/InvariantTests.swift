@@ -201,7 +201,8 @@ import Testing
     ])
   }
 
-  @Test(arguments: strategies) func verdictsAreThoseOfTheExportedDatabases(strategy: String) throws
+  @Test(.slow, arguments: strategies) func verdictsAreThoseOfTheExportedDatabases(strategy: String)
+    throws
   {
     for seed in 1...SampleSize.of(quick: 2, full: 100) {
       var random = Random(seed: UInt64(seed), stream: strategy)

@@ -63,6 +63,7 @@ import Testing
   }
 
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 3, of: ["postgres-streaming", "postgres-patroni-sync", "pglogical"]),
     ["read-committed", "serializable"])
@@ -86,6 +87,7 @@ import Testing
 
   /// The means of three runs on PostgreSQL 18.6: eight clients each attempt 100 purchases on 10 accounts.
   @Test(
+    .slow,
     arguments: SampleSize.cases(
       oneIn: 4,
       of: [

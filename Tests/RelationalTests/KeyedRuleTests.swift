@@ -75,7 +75,7 @@ import Testing
     "SELECT (SELECT count(*) FROM orders JOIN line USING (w, d, o) WHERE amount <> 5) - (SELECT count(*) FROM fresh JOIN orders USING (w, d, o) WHERE carrier = 1)",
   ]
 
-  @Test(arguments: [false, true], 1...SampleSize.of(quick: UInt64(1), full: 40))
+  @Test(.slow, arguments: [false, true], 1...SampleSize.of(quick: UInt64(1), full: 40))
   func eachStateHasTheWholeQuerysResult(isPostgreSQL: Bool, seed: UInt64) throws {
     var random = Random(seed: seed)
     let database =

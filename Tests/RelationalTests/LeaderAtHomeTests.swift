@@ -65,7 +65,9 @@ import Testing
     #expect(try cluster.call("look", params: ["id": 4], in: "b") == ["balance": 1])
   }
 
-  @Test(arguments: ["b", "c"]) func theNextPreferredRegionLeadsAfterALoss(next: String) throws {
+  @Test(.slow, arguments: ["b", "c"]) func theNextPreferredRegionLeadsAfterALoss(next: String)
+    throws
+  {
     let cluster = try TestCluster(
       Self.accounts().setting("strategy.next-leaders", to: ["\(next)"]))
     try cluster.advance(by: .seconds(5))
@@ -74,7 +76,7 @@ import Testing
     #expect(try trips(cluster, "look", ["id": 0], in: next) == 0)
   }
 
-  @Test(.slow) func aSwarmFindsTheStaleReadOnlyBeyondTheBoundOfTheClocks() async throws {
+  @Test(.fullOnly) func aSwarmFindsTheStaleReadOnlyBeyondTheBoundOfTheClocks() async throws {
     let scenario = try Self.scenario(
       """
       strategy: {kind: commit-wait, reads: lease, leaders: a, shards: 1, election-timeout: 500ms}

@@ -70,7 +70,7 @@ import Testing
     #expect(missing[0] == missing[1], "\(script.text)")
   }
 
-  @Test(arguments: [Twin.register, .counter, .set]) func crdt(twin: Twin) throws {
+  @Test(.slow, arguments: [Twin.register, .counter, .set]) func crdt(twin: Twin) throws {
     for seed in 1...SampleSize.of(quick: 4, full: 200) {
       var random = Random(seed: UInt64(seed), stream: twin.rawValue)
       let options = [

@@ -125,7 +125,7 @@ import Testing
     ],
   ]
 
-  @Test(arguments: rules)
+  @Test(.slow, arguments: rules)
   func eachOptionHasItsEffect(rule: [String]) throws {
     let test = SQLCase(
       schema: Self.schema, data: "INSERT INTO t VALUES (1, 0, 0)",

@@ -53,7 +53,8 @@ import Testing
       as: UTF8.self)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 5, of: try cases().indices)) func endsAsOnRealServers(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 5, of: try cases().indices))
+  func endsAsOnRealServers(
     _ index: Int
   ) throws {
     let own = try Self.cases()[index]

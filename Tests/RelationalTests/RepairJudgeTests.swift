@@ -34,7 +34,7 @@ import Testing
     }
   }
 
-  @Test func aLockOnTheRowIsAccepted() throws {
+  @Test(.slow) func aLockOnTheRowIsAccepted() throws {
     let verdict = try Self.judge(.stock, [":item;": ":item FOR NO KEY UPDATE;"])
     #expect(verdict == .success(.likeSerialOrder))
   }

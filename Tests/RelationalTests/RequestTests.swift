@@ -98,7 +98,7 @@ import class Splitbrain.TestCluster
     return try loadFirst(text, file: "test.yaml").changed(by: changes)
   }
 
-  @Test(arguments: strategies, ["postgresql", "sqlite"])
+  @Test(.slow, arguments: strategies, ["postgresql", "sqlite"])
   func resultsReachLaterTransactionsAndBranches(strategy: String, dialect: String) throws {
     let sql = """
       SELECT credits FROM users WHERE id = :user; COMMIT; \

@@ -26,7 +26,7 @@ import Testing
     return try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file)).cases
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 6, of: try cases())) func equalsPostgreSQL(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 6, of: try cases())) func equalsPostgreSQL(
     _ recorded: Case
   ) throws {
     let schedule = Schedule(

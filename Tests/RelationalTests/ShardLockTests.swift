@@ -31,28 +31,34 @@ import Testing
   }
 
   /// An older transaction reads, and then pauses for a second. A younger one writes meanwhile.
-  @Test(arguments: [
-    ("", "count(*) FROM t WHERE id BETWEEN 10 AND 30", "INSERT INTO t VALUES (25)", true),
-    ("", "count(*) FROM t WHERE id BETWEEN 10 AND 30", "INSERT INTO t VALUES (35)", false),
-    ("", "count(*) FROM t WHERE id >= 40", "UPDATE t SET id = 45 WHERE id = 10", true),
-    ("", "count(*) FROM t WHERE id >= 40", "DELETE FROM t WHERE id = 10", false),
-    (
-      "", "count(*) FROM t WHERE code <= 'user-number-2'",
-      "INSERT INTO t VALUES (1, 0, 0, 'user-number-15')", true
-    ),
-    (
-      "", "count(*) FROM t WHERE code <= 'user-number-2'",
-      "INSERT INTO t VALUES (1, 0, 0, 'user-number-3')", false
-    ),
-    ("", "tax FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", false),
-    ("", "sum(tax) FROM t", "UPDATE t SET n = n + 1 WHERE id = 10", false),
-    ("", "tax FROM t WHERE id = 10", "UPDATE t SET tax = 5 WHERE id = 10", true),
-    ("", "tax FROM t WHERE id = 10", "DELETE FROM t WHERE id = 10", true),
-    ("", "tax FROM t WHERE id = 10 FOR SHARE", "UPDATE t SET n = n + 1 WHERE id = 10", true),
-    ("", "* FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true),
-    ("", "row_to_json(t) AS j FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true),
-    ("read-locks: rows", "tax FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("", "count(*) FROM t WHERE id BETWEEN 10 AND 30", "INSERT INTO t VALUES (25)", true),
+      ("", "count(*) FROM t WHERE id BETWEEN 10 AND 30", "INSERT INTO t VALUES (35)", false),
+      ("", "count(*) FROM t WHERE id >= 40", "UPDATE t SET id = 45 WHERE id = 10", true),
+      ("", "count(*) FROM t WHERE id >= 40", "DELETE FROM t WHERE id = 10", false),
+      (
+        "", "count(*) FROM t WHERE code <= 'user-number-2'",
+        "INSERT INTO t VALUES (1, 0, 0, 'user-number-15')", true
+      ),
+      (
+        "", "count(*) FROM t WHERE code <= 'user-number-2'",
+        "INSERT INTO t VALUES (1, 0, 0, 'user-number-3')", false
+      ),
+      ("", "tax FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", false),
+      ("", "sum(tax) FROM t", "UPDATE t SET n = n + 1 WHERE id = 10", false),
+      ("", "tax FROM t WHERE id = 10", "UPDATE t SET tax = 5 WHERE id = 10", true),
+      ("", "tax FROM t WHERE id = 10", "DELETE FROM t WHERE id = 10", true),
+      ("", "tax FROM t WHERE id = 10 FOR SHARE", "UPDATE t SET n = n + 1 WHERE id = 10", true),
+      ("", "* FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true),
+      (
+        "", "row_to_json(t) AS j FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true
+      ),
+      (
+        "read-locks: rows", "tax FROM t WHERE id = 10", "UPDATE t SET n = n + 1 WHERE id = 10", true
+      ),
+    ])
   func aWriteWaitsOnlyForTheDataThatWasRead(
     options: String, read: String, write: String, waits: Bool
   ) throws {
@@ -70,13 +76,15 @@ import Testing
   }
 
   /// An older transaction locks a row, and then pauses for a second. A query runs meanwhile.
-  @Test(arguments: [
-    (true, "", "n FROM t WHERE id = 10", true), (true, "", "count(*) FROM t", true),
-    (true, "", "n FROM t WHERE id = 20", false),
-    (true, "", "count(*) FROM t WHERE id >= 20", false),
-    (true, "isolation: read-committed", "n FROM t WHERE id = 10", false),
-    (false, "", "n FROM t WHERE id = 10", false),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      (true, "", "n FROM t WHERE id = 10", true), (true, "", "count(*) FROM t", true),
+      (true, "", "n FROM t WHERE id = 20", false),
+      (true, "", "count(*) FROM t WHERE id >= 20", false),
+      (true, "isolation: read-committed", "n FROM t WHERE id = 10", false),
+      (false, "", "n FROM t WHERE id = 10", false),
+    ])
   func aBlockingReadWaitsForWriteLocks(isBlocking: Bool, level: String, read: String, waits: Bool)
     throws
   {
@@ -132,7 +140,7 @@ import Testing
   }
 
   /// A round of consensus takes 40 ms at the leader.
-  @Test(arguments: [(true, 40.0), (false, 80.0)])
+  @Test(.slow, arguments: [(true, 40.0), (false, 80.0)])
   func aParallelCommitTakesOneRound(isParallel: Bool, floor: Double) throws {
     let run = try simulate(
       scenario(
@@ -144,7 +152,7 @@ import Testing
   }
 
   /// The region gives up after `request-timeout`, while its clients still wait.
-  @Test(arguments: ["timeout: 30s", "isolation: serial"])
+  @Test(.slow, arguments: ["timeout: 30s", "isolation: serial"])
   func aQueryInAnIsolatedRegionIsAnsweredOnce(option: String) throws {
     let run = try simulate(
       scenario(

@@ -106,7 +106,7 @@ import Testing
   }
 
   /// The specification expects 62.5 % of the calls to find their kind of access, and as many their facility.
-  @Test(arguments: SampleSize.of(quick: [100], full: [100, 300, 4_000]))
+  @Test(.slow, arguments: SampleSize.of(quick: [100], full: [100, 300, 4_000]))
   func tatpHasItsHitRates(subscribers: Int) throws {
     let scale = Int64(subscribers)
     let database = try #require(

@@ -86,7 +86,7 @@ import Testing
     }
   }
 
-  @Test func damagedBytesGetWholeMessagesAndNoTrap() throws {
+  @Test(.slow) func damagedBytesGetWholeMessagesAndNoTrap() throws {
     let compiler = try Self.compiler()
     var random = Random(seed: 1)
     var errors = 0

@@ -241,7 +241,7 @@ private struct LogReplay {
   /// Enough for every test run; for a change of the protocol run ten times as many.
   static let seeds: UInt64 = SampleSize.of(quick: 3, full: 60)
 
-  @Test(arguments: SampleSize.cases(oneIn: 12, of: Setup.all))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 12, of: Setup.all))
   func survives(_ setup: Setup) throws {
     var succeeded = 0
     var tallies = [Int](repeating: 0, count: Tally.allCases.count)

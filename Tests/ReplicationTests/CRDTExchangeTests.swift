@@ -14,7 +14,7 @@ import Testing
 
   /// Random updates of every type under random faults: regions end equal, and every acknowledged
   /// increment counts once.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["operation", "delta", "state"]))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: ["operation", "delta", "state"]))
   func convergesUnderFaults(exchange: String) throws {
     var refused = 0
     for seed in 0..<40 as Range<UInt64> {

@@ -94,7 +94,7 @@ import Testing
   }
 
   /// The laws tell: registers that keep their own on a tie do not commute.
-  @Test func aFlawIsFound() {
+  @Test(.slow) func aFlawIsFound() {
     let flawed = CRDTHarness.strategy(
       [("flaw", "keeps-local-on-tie"), ("exchange", "state")], in: topology)
     var found = 0
@@ -109,7 +109,7 @@ import Testing
   }
 
   /// A bounded counter's rights add up to its value, and no region ever takes more than it has.
-  @Test func rightsAddUp() {
+  @Test(.slow) func rightsAddUp() {
     var refused = 0
     for seed in 0..<60 as Range<UInt64> {
       var random = Random(seed: seed, stream: "laws")

@@ -30,7 +30,7 @@ import Testing
   /// The same runs with the wall clock break what it does not promise, so the judge is awake. By
   /// versions a client whose write is dropped at once reads a greater one, so this judge does not
   /// object to that; `CRDTStoryTests.aSlowClock` shows what the client sees.
-  @Test func brokenWithTheWallClock() {
+  @Test(.slow) func brokenWithTheWallClock() {
     var sum = Broken()
     for seed in 0..<40 as Range<UInt64> { judge(seed, "wall", &sum) }
     #expect(sum.monotonicWrites > 0)

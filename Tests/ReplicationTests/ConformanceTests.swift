@@ -309,7 +309,7 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   /// A run that ends unknown proves nothing, so a promise must hold in some run of each workload.
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: Conformance.sample))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 4, of: Conformance.sample))
   func keepsItsPromisesUnderFaults(_ configuration: Conformance) throws {
     for workload in configuration.workloads {
       var outcomes: [Validity: Int] = [:]
@@ -393,7 +393,7 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   /// Real SQLite on a disk that tears sectors, against plain arrays: the same run to the byte.
-  @Test(arguments: SampleSize.cases(oneIn: 80, optimizedOneIn: 3, of: Conformance.all))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 80, optimizedOneIn: 3, of: Conformance.all))
   func isTheSameOnDiskAndInMemory(_ configuration: Conformance) throws {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
   }
@@ -406,13 +406,15 @@ extension Conformance: CustomTestStringConvertible {
     try configuration.compareMessages(Self.withAllTypes(workload), seed: 102)
   }
 
-  @Test(arguments: [
-    (
-      "loudness",
-      "is Boast(loudness: 11, luck: 0), but is Boast(loudness: 0, luck: 0) after encoding"
-    ),
-    ("luck", "in another run with the same seed"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      (
+        "loudness",
+        "is Boast(loudness: 11, luck: 0), but is Boast(loudness: 0, luck: 0) after encoding"
+      ),
+      ("luck", "in another run with the same seed"),
+    ])
   func messagesThatDifferAreTold(_ boasts: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self])
     let failure = try #require(throws: ConformanceFailure.self) {
@@ -477,6 +479,7 @@ extension Conformance: CustomTestStringConvertible {
 
   /// Clients that go to another region with a request's id, and come back with it long after.
   @Test(
+    .slow,
     arguments: SampleSize.cases(oneIn: 2, of: ["raft", "certification"]), 0..<4 as Range<UInt64>)
   func aClientTableKnowsARetryAgain(_ strategy: String, seed: UInt64) throws {
     let workload = "retry, same-request-id: true, retries: {attempts: 3, next-region: true}"

@@ -45,7 +45,7 @@ import Testing
   @Test func asyncPrimary() throws { try run("async-primary") }
   @Test func certification() throws { try run("certification") }
   @Test func chain() throws { try run("chain") }
-  @Test func commitWait() throws { try run("commit-wait") }
+  @Test(.slow) func commitWait() throws { try run("commit-wait") }
   @Test func crdt() throws { try run("crdt") }
   @Test func quorum() throws { try run("quorum") }
   @Test func raft() throws { try run("raft") }

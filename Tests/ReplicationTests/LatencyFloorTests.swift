@@ -30,7 +30,7 @@ import Testing
   ]
 
   /// The median is within 5 ms, which are for machines, disks and the way of the client to its region.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: floors.indices))
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: floors.indices))
   func nothingTakesLongerThanItsWay(number: Int) throws {
     let (strategy, writes, reads) = Self.floors[number]
     for (mix, floors) in [("write", writes), ("read", reads)] {

@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 0..<20) func grantsAndWoundsAsAllPairsDo(seed: Int) {
+  @Test(.slow, arguments: 0..<20) func grantsAndWoundsAsAllPairsDo(seed: Int) {
     var random = Random(seed: UInt64(seed))
     let keys: [Key] = [0, 1, 2, 61, 62, Key.min + 1]
     var locks = CommitWait.Locks()

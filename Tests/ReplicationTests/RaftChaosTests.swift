@@ -169,7 +169,7 @@ private struct RaftChaos {
   /// Enough for every test run; for a change of the protocol run ten times as many.
   static let seeds: UInt64 = SampleSize.of(quick: 8, full: 25)
 
-  @Test(arguments: SampleSize.cases(oneIn: 13, of: RaftSetup.all)) fileprivate func survives(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 13, of: RaftSetup.all)) fileprivate func survives(
     _ setup: RaftSetup
   ) throws {
     var succeeded = 0

@@ -124,7 +124,9 @@ import Testing
     return wrong
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: 0..<seeds)) func nothingIsLostOrTorn(seed: UInt64)
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 4, of: 0..<seeds)) func nothingIsLostOrTorn(
+    seed: UInt64
+  )
     throws
   {
     let isHybrid = seed % 3 == 2

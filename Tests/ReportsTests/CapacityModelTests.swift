@@ -69,7 +69,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Limit.allCases, 0..<SampleSize.of(quick: UInt64(1), full: 10))
+  @Test(.slow, arguments: Limit.allCases, 0..<SampleSize.of(quick: UInt64(1), full: 10))
   func theEstimateAgreesWithRuns(limit: Limit, seed: UInt64) throws {
     var random = Random(seed: seed, stream: "capacity")
     let (settings, bottleneck, expected) = draw(limit, &random)

@@ -52,7 +52,7 @@ import Testing
   }
 
   /// A location 100 ms away cannot meet a limit that the near one meets.
-  @Test(arguments: ["near", "far"]) func aLimitCanNameALocation(place: String) throws {
+  @Test(.slow, arguments: ["near", "far"]) func aLimitCanNameALocation(place: String) throws {
     let result: MaxRate.Estimate = try search(
       Self.server,
       [

@@ -41,7 +41,8 @@ import Testing
   }
 
   /// What is sent because of a message is sent by who got it, after he had got it.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["B17", "B28", "B33"])) func causesComeFirst(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: ["B17", "B28", "B33"]))
+  func causesComeFirst(
     _ bug: String
   ) throws {
     let all = try run(bug).messages.all
@@ -156,7 +157,8 @@ import Testing
   }
 
   /// A viewer can draw it: slices of a thread lie in each other or apart, and each arrow begins and ends in one.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["B17", "B28", "B33"])) func aTraceFileCanBeDrawn(
+  @Test(.slow, arguments: SampleSize.cases(oneIn: 3, of: ["B17", "B28", "B33"]))
+  func aTraceFileCanBeDrawn(
     _ bug: String
   ) throws {
     let (run, scenario) = try found(bug)

@@ -41,7 +41,7 @@ import Testing
     #expect(table.markdown.split(separator: "\n").count == 3)
   }
 
-  @Test func aPresetThatDoesNotHoldSaysWithWhichSeed() throws {
+  @Test(.slow) func aPresetThatDoesNotHoldSaysWithWhichSeed() throws {
     let table = try table(within: "violated")
     #expect(table.verdict == .violated)
     #expect(table.report.text.contains("0 of 1 presets behaved as expected"))

@@ -103,7 +103,7 @@ import Testing
   }
 
   /// The second fault hits the region that was elected during the first.
-  @Test func aFaultOnThePrimaryHitsThePrimaryOfThatTime() throws {
+  @Test(.slow) func aFaultOnThePrimaryHitsThePrimaryOfThatTime() throws {
     let (run, series) = try series(
       strategy: "{kind: raft}",
       faults: "[{at: 1s, for: 8s, crash: primary}, {at: 12s, for: 4s, cut-clients: primary}]")

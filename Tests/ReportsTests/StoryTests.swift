@@ -67,7 +67,7 @@ import Testing
     #expect(text.contains("\nreplay: splitbrain run quickstart --seed 42\n"))
   }
 
-  @Test func aFailingRunEndsWithItsReplayCommand() throws {
+  @Test(.slow) func aFailingRunEndsWithItsReplayCommand() throws {
     let scenario = try Scenario.load(Array(SharedScenarios.unfenced.utf8), file: "t.yaml")[0]
       .changed(by: ["expect={no-lost-writes: holds}"])
     let run = try Runner.run(scenario, seed: 5).run

@@ -95,7 +95,7 @@ import Testing
   }
 
   /// Writes take as much longer as the disk does.
-  @Test func slowDisksAreWaitedFor() throws {
+  @Test(.slow) func slowDisksAreWaitedFor() throws {
     let quick = try run(
       "{at: 1s, for: 2s, slow-disk: us, by: 1ms}", regions: "us", strategy: Self.alone)
     let slow = try run(

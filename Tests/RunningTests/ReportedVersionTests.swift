@@ -24,10 +24,12 @@ import Testing
     #expect(!run.checks.contains { $0.name == "versions" })
   }
 
-  @Test(arguments: [
-    ("constant", "equal-versions"), ("reversed", "order-against-time"),
-    ("random", "order-against-time"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("constant", "equal-versions"), ("reversed", "order-against-time"),
+      ("random", "order-against-time"),
+    ])
   func versionsThatAreNoneAreSaidAndNotUsed(_ slip: String, _ anomaly: String) throws {
     let run = try run(slip)
     let check = try #require(run.checks.first { $0.name == "versions" })

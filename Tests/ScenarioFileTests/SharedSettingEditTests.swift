@@ -107,7 +107,7 @@ private struct DrawnFile {
     }.sorted()
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(90), full: 3_000))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(90), full: 3_000))
   func aFixChangesOnlyItsDesign(seed: UInt64) throws {
     let file: DrawnFile = DrawnFile(seed: seed)
     let changes: [String] = [

@@ -132,7 +132,7 @@ import Testing
   }
 
   /// A transaction too large for SQLite's cache writes to the log before it commits.
-  @Test func aSpilledTransactionVanishes() throws {
+  @Test(.slow) func aSpilledTransactionVanishes() throws {
     let store = try SQLiteStore(schema)
     let table = schema.tables[1]
     store.begin()

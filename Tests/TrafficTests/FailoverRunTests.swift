@@ -185,7 +185,7 @@ import Testing
   }
 
   /// The region column of the history is the region that was asked.
-  @Test func historiesTellTheRegionAsked() throws {
+  @Test(.slow) func historiesTellTheRegionAsked() throws {
     let run = try runScenario(failover("ttl: 20s", clients: 5, duration: 120))
     let history = run.history
     let early = (0..<history.count).filter {
@@ -206,7 +206,7 @@ import Testing
   }
 
   /// A client that moves gets no session guarantees from a strategy that gives them by region.
-  @Test func promisesToThoseWhoStay() throws {
+  @Test(.slow) func promisesToThoseWhoStay() throws {
     let staying = """
       regions: [a, b]
       strategy: {kind: crdt}

@@ -132,7 +132,7 @@ import Testing
 
   /// An order to a region that does not obey is not seen to work; then the step is rolled back, which the
   /// run shows too.
-  @Test func whatDoesNotWorkIsNotVerified() throws {
+  @Test(.slow) func whatDoesNotWorkIsNotVerified() throws {
     let steps = """
           - do: fence
             region: us-east-1

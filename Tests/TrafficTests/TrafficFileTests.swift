@@ -211,7 +211,7 @@ import Testing
   }
 
   /// Whatever is broken in a file is told, or makes another sound scenario: nothing traps.
-  @Test func mutantsAreTold() {
+  @Test(.slow) func mutantsAreTold() {
     let text = """
       regions: [us-east-1, eu-west-1]
       network: {preset: aws}

@@ -82,7 +82,7 @@ import Testing
     #expect(try check(fenced, "no-lost-updates").verdict.validity == .holds)
   }
 
-  @Test func whoDiesWithTheLockLeavesItTaken() throws {
+  @Test(.slow) func whoDiesWithTheLockLeavesItTaken() throws {
     let stuck = try run("{kind: raft}", "backend: gcs, crash: 100%")
     let acquired = (0..<stuck.history.count).filter {
       stuck.history.functions[$0] == .acquire && stuck.history.completions[$0] == .ok
