@@ -31,8 +31,8 @@ struct PublicHistoriesTests {
   }
 
   @Test(
-    .slow,
-    "etcd logs, with both meanings of a failed cas", .enabled(if: PublicHistories.exist("etcd")),
+    "etcd logs, with both meanings of a failed cas",
+    .slow, .enabled(if: PublicHistories.exist("etcd")),
     arguments: SampleSize.cases(oneIn: 2, of: [true, false]))
   func etcd(failedCompareAndSetObserves: Bool) throws {
     let facts = Facts(failedCompareAndSetObserves: failedCompareAndSetObserves)

@@ -102,8 +102,8 @@ struct RoundTripTests {
   }
 
   @Test(
-    .slow,
     "every format that can be written",
+    .slow,
     arguments: SampleSize.cases(oneIn: 3, of: [HistoryFormat.jsonLines, .edn, .json]))
   func roundTrip(format: HistoryFormat) throws {
     var draws = Draws(state: 7)
