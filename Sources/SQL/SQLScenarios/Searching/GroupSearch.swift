@@ -84,7 +84,7 @@ final class GroupSearch {
     }
     for pair in reach.takeGuardPairs() { search(pair, share: Self.usualShare / 8) }
     searchPairs(in: reach.passes)
-    if !findings.rules.isEmpty, !budget.hasTestFailed {
+    if !findings.rules.isEmpty, !findings.hasTestFailed {
       reach.forEachReordering { search($0, share: Self.usualShare) }
       searchPairs(in: reach.addAnchoredPasses())
       searchSharedRows()

@@ -16,6 +16,8 @@ final class Findings {
   private static let mostErrorProbes: Int = 3
   /// The work of one simulated run.
   private static let workOfRun: Int = 1_000
+  /// The work that the other rules get once an application's test has failed, about a second.
+  private static let workAfterFailedTest: Int = 200_000
 
   /// The rules that do not break without concurrency.
   private(set) var rules: [SearchedRule]
@@ -23,7 +25,11 @@ final class Findings {
   private(set) var errorProbe: SearchedRule?
   private(set) var gaps: [SearchCoverage.Gap] = []
   /// Whether some replay has broken a rule.
-  private(set) var hasViolation: Bool = false
+  private(set) var hasViolation: Bool = false {
+    didSet { if hasTestFailed { lastWork = min(lastWork, runner.work + Self.workAfterFailedTest) } }
+  }
+  /// The runner's work at which every search of schedules stops, even one that is under way.
+  private(set) var lastWork: Int = .max
   let judge: any TrialJudge
 
   private let runner: CallRunner
@@ -45,6 +51,7 @@ final class Findings {
   }
 
   var isOver: Bool { judge.isOver(after: runner.work) }
+  var hasTestFailed: Bool { hasViolation && runner.workload.usesDrivers }
   var hasRuleWithoutConflict: Bool { rules.contains { !$0.hasConflict } }
 
   func add(_ gap: SearchCoverage.Gap, for rules: [SearchedRule]) {

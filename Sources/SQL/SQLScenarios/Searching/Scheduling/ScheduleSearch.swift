@@ -48,7 +48,9 @@ final class ScheduleSearch {
     var stack: [Frame] = [frame(at: SchedulePosition(at: base, in: scheduler.layout), bounds, menu)]
     while let top = stack.indices.last {
       guard !monitor.isDone else { return true }
-      guard runner.work < limit, !monitor.findings.isOver else { return false }
+      guard runner.work < min(limit, monitor.findings.lastWork), !monitor.findings.isOver else {
+        return false
+      }
       var reached: SchedulePosition? = stack[top].first.take()
       if reached == nil {
         guard let step = stack[top].steps.popFirst() else {

@@ -8,11 +8,10 @@ struct WorkBudget {
   let runner: CallRunner
   let findings: Findings
 
-  var hasTestFailed: Bool { findings.hasViolation && runner.workload.usesDrivers }
-
   /// Returns the runner's work after a share of the total.
   func limit(_ share: Double) -> Int {
     guard !findings.isOver else { return runner.work }
-    return runner.work + Int(Double(total) * share * (hasTestFailed ? Self.partAfterFailedTest : 1))
+    let part: Double = findings.hasTestFailed ? Self.partAfterFailedTest : 1
+    return runner.work + Int(Double(total) * share * part)
   }
 }
