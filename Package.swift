@@ -309,8 +309,7 @@ let package = Package(
 
 /// These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
 let unoptimized: [String] = [
-  "Importing", "SchemaImport", "SQLSchema", "SQLRepairs", "WorkerFunctions", "ScenarioFile",
-  "Experiments", "Reports",
+  "Importing", "SchemaImport", "SQLSchema", "SQLRepairs", "ScenarioFile", "Experiments", "Reports",
   "AuditReports", "Splitbrain", "SplitbrainCommand", "Live", "ViewstampedExample",
 ]
 /// Compiles a module of a debug build in one piece.

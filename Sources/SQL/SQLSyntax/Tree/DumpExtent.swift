@@ -1,7 +1,5 @@
 // Finds the statements that pg_dump wrote. Their rows already have the effects of triggers.
 
-import SQLSyntax
-
 /// The part of a text that the last dump covers. A text can join several files.
 package struct DumpExtent: Sendable {
   /// The last comment of a dump, and the comment that precedes the next file of a list.
@@ -11,7 +9,7 @@ package struct DumpExtent: Sendable {
 
   private var end: Int = 0
 
-  var isEmpty: Bool { end == 0 }
+  package var isEmpty: Bool { end == 0 }
 
   package init() {}
 
@@ -21,16 +19,10 @@ package struct DumpExtent: Sendable {
     if start >= end, statement.opensDump {
       end =
         (start..<source.count - 1).first { index in
-          source[index + 1] == 45 && Self.endings.contains { Self.has($0, at: index, in: source) }
+          source[index + 1] == 45 && Self.endings.contains { source[index...].starts(with: $0) }
         } ?? source.count
     }
     return start < end
-  }
-
-  /// A dump has thousands of comments, and `starts(with:)` is slow on a slice.
-  private static func has(_ ending: [UInt8], at index: Int, in source: [UInt8]) -> Bool {
-    index + ending.count <= source.count
-      && ending.indices.allSatisfy { source[index + $0] == ending[$0] }
   }
 }
 
