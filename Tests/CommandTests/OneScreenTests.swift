@@ -46,8 +46,9 @@ import Testing
   }
 
   // The model checker has no clients that move between regions, which the decision has.
+  // It also refuses the starter, whose workload can test none of its designs' rules.
   private static let cases = templates.flatMap { template in commands.map { (template, $0) } }
-    .filter { $0 != "decision" || $1.words != "explore" }
+    .filter { !["decision", "starter"].contains($0) || $1.words != "explore" }
 
   @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 5, of: cases))
   func aReportFitsOneScreen(template: String, command: Command) throws {
@@ -58,7 +59,8 @@ import Testing
     let context: Comment = "\(result.output)\(result.errors)"
     #expect(lines.count <= command.mostLines + max(0, designs - 3), context)
     let prose = lines.filter { !$0.hasPrefix("replay: ") }
-    #expect(prose.allSatisfy { $0.count <= 80 }, context)
+    // A flag is never wrapped, so that it can be pasted.
+    #expect(prose.allSatisfy { $0.count <= 80 || $0.contains("--set '") }, context)
     let words: [Int32: [String]] = [0: ["PASSED: ", "OK: "], 1: ["FAILED: "], 2: ["UNKNOWN: "]]
     let last = try #require(lines.last, context)
     #expect(words[result.status]?.contains(where: last.hasPrefix) == true, context)

@@ -248,7 +248,7 @@ extension Requirement {
     let count = samples.reduce(0) { $0 + $1.load.races[keyPath: races] }
     guard count >= fewestRaces else {
       throw LackOfEvidence(
-        reason: "the strategy does not promise it, and the runs had \(count) of the "
+        reason: "the design does not promise it, and the runs had \(count) of the "
           + "\(fewestRaces) \(unit)s that would test it. decide adds contention, "
           + "if the workload lets requests race")
     }

@@ -111,7 +111,7 @@ extension Scenario {
   package func whyNoPromotion(survivors: Int) -> String? {
     let options = StrategyOptions(self)
     let failover = options["failover"]?.flow
-    if failover == "none" { return "the strategy has failover: none" }
+    if failover == "none" { return "the design has failover: none" }
     // With both `acknowledge` and `lag`, only an operator promotes another region, and needs no votes.
     if statedLag != nil, options["acknowledge"]?.flow ?? "local" != "local" {
       return operatorOfCells == nil && runbook == nil ? "another region needs operator:" : nil
