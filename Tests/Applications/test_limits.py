@@ -144,3 +144,27 @@ def test_a_mistake_in_the_design_is_an_error(database: Callable[[str], str]) -> 
     app = splitbrain.Application(counts_in_memory, database=database(SCHEMA))
     with pytest.raises(splitbrain.ScenarioError, match="crtd"):
         app.explore(strategy={"kind": "crtd"})
+
+
+def test_a_conflict_hides_no_other_rule(database: Callable[[str], str]) -> None:
+    """Two calls break the first rule, and only three break the second."""
+
+    def count() -> int:
+        with psycopg.connect(os.environ["DATABASE_URL"]) as connection:
+            return connection.execute("SELECT count(*) FROM notes").fetchall()[0][0]
+
+    def write_first() -> None:
+        if count() == 0:
+            send("INSERT INTO notes DEFAULT VALUES")
+
+    def at_most_one() -> None:
+        assert count() <= 1
+
+    def at_most_two() -> None:
+        assert count() <= 2
+
+    url = database(SCHEMA)
+    both = splitbrain.Application(write_first, rules=[at_most_one, at_most_two], database=url)
+    assert both.explore().verdict_on("at_most_two") == "violated"
+    alone = splitbrain.Application(write_first, rules=[at_most_one], database=url).explore()
+    assert (alone.verdict, alone.verdict_on("no-errors")) == ("violated", "unknown")

@@ -84,13 +84,17 @@ final class GroupSearch {
     }
     for pair in reach.takeGuardPairs() { search(pair, share: Self.usualShare / 8) }
     searchPairs(in: reach.passes)
-    if !findings.rules.isEmpty, !findings.hasTestFailed {
+    if !findings.rules.isEmpty, !findings.endsEarly {
       reach.forEachReordering { search($0, share: Self.usualShare) }
       searchPairs(in: reach.addAnchoredPasses())
       searchSharedRows()
       for scope in Self.largerScopes { search(scope) }
       searchBeyondScopes()
       if let demanded, !isShort { search(demanded: demanded) }
+    }
+    if findings.endsEarly {
+      let reason: String = "the search ended early, because it had found a conflict"
+      findings.add(SearchCoverage.Gap(.other, rules: [], reason), for: findings.rules)
     }
     searchCycles(for: models, &coverage)
     reach.conditions.report(to: &coverage, exposed: self.rules(exposedBy:))
@@ -138,7 +142,7 @@ final class GroupSearch {
     for pass in passes {
       let share: Double = pass.isRequired ? Self.requiredShare : pass.share
       let isFinished: Bool = finish(Scope(calls: 2, overlap: 2, values: 2), in: pass, share: share)
-      if !isFinished, pass.isRequired, !findings.isOver {
+      if !isFinished, pass.isRequired, !findings.isOver, !findings.endsEarly {
         let reason: String =
           "the search ran out of work before it had tried each schedule of two calls"
         findings.add(SearchCoverage.Gap(.other, rules: [], reason), for: findings.rules)

@@ -16,8 +16,8 @@ final class Findings {
   private static let mostErrorProbes: Int = 3
   /// The work of one simulated run.
   private static let workOfRun: Int = 1_000
-  /// The work that the other rules get once an application's test has failed, about a second.
-  private static let workAfterFailedTest: Int = 200_000
+  /// The work that remains once a test's outcome is settled. It can find further pairs of transactions in conflict.
+  private static let workAfterSettling: Int = 30_000
 
   /// The rules that do not break without concurrency.
   private(set) var rules: [SearchedRule]
@@ -25,11 +25,9 @@ final class Findings {
   private(set) var errorProbe: SearchedRule?
   private(set) var gaps: [SearchCoverage.Gap] = []
   /// Whether some replay has broken a rule.
-  private(set) var hasViolation: Bool = false {
-    didSet { if hasTestFailed { lastWork = min(lastWork, runner.work + Self.workAfterFailedTest) } }
-  }
-  /// The runner's work at which every search of schedules stops, even one that is under way.
-  private(set) var lastWork: Int = .max
+  private(set) var hasViolation: Bool = false
+  /// The work at which the search stops. A test of an application sets it once each of its own rules has a conflict.
+  private(set) var workLimit: Int = .max
   let judge: any TrialJudge
 
   private let runner: CallRunner
@@ -51,7 +49,7 @@ final class Findings {
   }
 
   var isOver: Bool { judge.isOver(after: runner.work) }
-  var hasTestFailed: Bool { hasViolation && runner.workload.usesDrivers }
+  var endsEarly: Bool { workLimit < .max }
   var hasRuleWithoutConflict: Bool { rules.contains { !$0.hasConflict } }
 
   func add(_ gap: SearchCoverage.Gap, for rules: [SearchedRule]) {
@@ -135,6 +133,7 @@ final class Findings {
       for: predicted.filter { !broken.contains($0.name) })
     hasViolation = hasViolation || !broken.isEmpty
     rules.removeAll { rule in broken.contains(rule.name) || predicted.contains { $0 === rule } }
+    limitWorkIfSettled()
   }
 
   // MARK: With concurrency
@@ -181,5 +180,12 @@ final class Findings {
     for rule in rules where broken.contains(rule.name) { rule.noteConflict(among: rivalry) }
     hasViolation = hasViolation || broken.contains { $0 != errorProbe?.name }
     if !trial.isConcurrent { rules.removeAll { broken.contains($0.name) } }
+    limitWorkIfSettled()
+  }
+
+  private func limitWorkIfSettled() {
+    let hasOpenInvariant: Bool = rules.contains { $0.isInvariant && !$0.hasConflict }
+    guard runner.workload.usesDrivers, hasViolation, !hasOpenInvariant else { return }
+    workLimit = min(workLimit, runner.work + Self.workAfterSettling)
   }
 }

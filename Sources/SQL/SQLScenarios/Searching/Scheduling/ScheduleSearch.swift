@@ -48,7 +48,7 @@ final class ScheduleSearch {
     var stack: [Frame] = [frame(at: SchedulePosition(at: base, in: scheduler.layout), bounds, menu)]
     while let top = stack.indices.last {
       guard !monitor.isDone else { return true }
-      guard runner.work < min(limit, monitor.findings.lastWork), !monitor.findings.isOver else {
+      guard runner.work < min(limit, monitor.findings.workLimit), !monitor.findings.isOver else {
         return false
       }
       var reached: SchedulePosition? = stack[top].first.take()
