@@ -80,6 +80,53 @@ struct RacingApplication {
     }
   }
 
+  /// Draws transactions that add rows with generated keys, and search them by an index. Every state counts, not only the last.
+  static func yamlWithGeneratedKeys(seed: UInt64) -> String {
+    var random = Random(seed: seed, stream: "generated keys")
+    let level = random.pick(["read-committed", "read-committed", "repeatable-read", "serializable"])
+    let entries = (0..<2).map { number in
+      var (statements, read) = ([String](), "0")
+      let count = 2 + random.below(3)
+      for step in 0..<count {
+        let (table, tag) = (random.pick(["notes", "tasks"]), random.pick([":k", ":k", "1", "2"]))
+        let reads = [
+          "SELECT count(*) AS v\(step) FROM \(table) WHERE tag = \(tag)",
+          "SELECT coalesce(max(id), 0) AS v\(step) FROM \(table) WHERE tag = \(tag)",
+          "INSERT INTO \(table) (tag, n) VALUES (\(tag), \(read)) RETURNING id AS v\(step)",
+        ]
+        let writes = [
+          "INSERT INTO \(table) (tag, n) VALUES (\(tag), \(read) + \(number))",
+          "INSERT INTO \(table) (tag, n, code) VALUES (3, \(read), \(tag)) ON CONFLICT DO NOTHING",
+          "UPDATE \(table) SET n = 2 * n + \(read) + 1 WHERE tag = \(tag)",
+          "UPDATE \(table) SET tag = 3 - tag WHERE id = \(tag)",
+          "DELETE FROM \(table) WHERE tag = \(tag)",
+        ]
+        let isRead = step < count - 1 && random.below(2) == 0
+        statements.append(random.pick(isRead ? reads : writes))
+        if isRead { read = ":v\(step)" }
+        if step < count - 1, random.below(6) == 0 { statements.append("COMMIT") }
+      }
+      let sql = statements.joined(separator: "; ")
+      return "    - {name: t\(number), params: {k: {range: [1, 2]}}, sql: \"\(sql)\"}"
+    }
+    let columns = "(id serial PRIMARY KEY, tag int, n bigint, code int UNIQUE)"
+    return """
+      regions: [a]
+      strategy: {kind: async-primary}
+      duration: 6s
+      workload:
+        kind: sql
+        dialect: postgresql
+        clients-per-region: 3
+        isolation: \(level)
+        schema: CREATE TABLE notes \(columns); CREATE TABLE tasks \(columns)
+        data: INSERT INTO notes (tag, n) VALUES (1, 1), (2, 2); INSERT INTO tasks (tag, n) VALUES (1, 1), (2, 2)
+        transactions:
+      \(entries.joined(separator: "\n"))
+      invariants: [{name: rule, sql: "SELECT 1 FROM notes, tasks WHERE notes.n + tasks.n < 0"}]
+      """
+  }
+
   /// - Parameter forbidden: The signature that its rule forbids in the end.
   func yaml(forbidding forbidden: String, more: String = "") -> String {
     let entries = transactions.enumerated().map {

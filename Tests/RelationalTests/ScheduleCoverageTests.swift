@@ -33,8 +33,8 @@ import Testing
     let layouts: [Layout]
     let focus: Focus
 
-    init(_ application: RacingApplication) throws {
-      let scenario = try loadFirst(application.yaml(forbidding: "-1"), file: "drawn.yaml")
+    init(_ yaml: String) throws {
+      let scenario = try loadFirst(yaml, file: "drawn.yaml")
       let workload = try #require(scenario.tableWorkload as? SQLWorkload)
       let database = try #require(workload.database)
       group = workload.searchedTransactions(in: database)
@@ -57,15 +57,17 @@ import Testing
       let menu = FocusMenu(walk, countsErrors: false, addsRenewals: false)
       for layout in layouts {
         let bounds = ScheduleSearch.Bounds(calls: calls, overlap: 2)
-        #expect(
-          ScheduleSearch(scheduler(layout), findings).explore(
-            from: runner.initialState, within: bounds, menu, until: .max))
+        let origin = ScheduleSearch.Origin(state: runner.initialState, bounds: bounds, menu: menu)
+        let search = ScheduleSearch([origin], RuleMonitor(scheduler(layout), findings))
+        search.run(until: .max)
+        #expect(search.progress == .finished)
       }
     }
 
     /// Takes every step with every set of commits, and merges no positions.
     func bruteForce(_ scheduler: Scheduler, from position: SchedulePosition, calls: Int) {
-      if position.requests.isEmpty, position.callCount > 0, position.state.fingerprint != 0 {
+      let isChecked = position.requests.isEmpty || !rule.isOnlyAtEnd
+      if isChecked, position.callCount > 0, position.state.fingerprint != 0 {
         _ = checker.isBroken(rule, in: position.state)
       }
       let ids = position.sites.isEmpty ? [] : position.log?.commits.map(\.id) ?? []
@@ -112,7 +114,18 @@ import Testing
     let calls = hasOneOrder && seed / 7 % 2 == 1 ? 3 : 2
     let application = RacingApplication(
       seed: seed, mostStatements: calls == 2 ? 4 : 2, storesTime: false)
-    let (reduced, whole) = (try Parts(application), try Parts(application))
+    try compareSearchWithBruteForce(application.yaml(forbidding: "-1"), calls: calls)
+  }
+
+  @Test(
+    .slow,
+    arguments: SampleSize.of(quick: Array(UInt64(0)..<10) + [211, 467], full: Array(0..<600)))
+  func theReductionsLoseNoOrderOfKeysOrSearches(seed: UInt64) throws {
+    try compareSearchWithBruteForce(RacingApplication.yamlWithGeneratedKeys(seed: seed), calls: 2)
+  }
+
+  private func compareSearchWithBruteForce(_ yaml: String, calls: Int) throws {
+    let (reduced, whole) = (try Parts(yaml), try Parts(yaml))
     reduced.search(calls: calls)
     for layout in whole.layouts {
       whole.bruteForce(
@@ -121,9 +134,7 @@ import Testing
     }
     let missing = Set(whole.rule.results.keys).subtracting(reduced.rule.results.keys)
     #expect(!whole.rule.results.isEmpty)
-    #expect(
-      missing.isEmpty,
-      "\(missing.count) of \(whole.rule.results.count) in \(application.yaml(forbidding: "-1"))")
+    #expect(missing.isEmpty, "\(missing.count) of \(whole.rule.results.count) in \(yaml)")
   }
 
   /// Two clients make three calls at drawn times, while packets are late. A rule that forbids the final rows must have a conflict.

@@ -239,6 +239,26 @@ import Testing
     }
   }
 
+  /// The two requests share no table, and each leaves the rule intact by itself.
+  @Test func aRuleSeesTwoRequestsBetweenTheirTransactions() throws {
+    let text = """
+      regions: [a]
+      strategy: {kind: async-primary}
+      workload:
+        kind: sql
+        dialect: postgresql
+        schema: CREATE TABLE mains (is_up boolean); CREATE TABLE spares (is_up boolean)
+        data: INSERT INTO mains VALUES (true); INSERT INTO spares VALUES (true)
+        transactions:
+          - {name: restart_main, sql: UPDATE mains SET is_up = false; COMMIT; UPDATE mains SET is_up = true}
+          - {name: restart_spare, sql: UPDATE spares SET is_up = false; COMMIT; UPDATE spares SET is_up = true}
+      invariants: [{name: rule, sql: "SELECT 1 FROM mains, spares WHERE NOT (mains.is_up OR spares.is_up)"}]
+      """
+    let conflict = try #require(ConflictSearch(loadFirst(text, file: "test.yaml")).conflicts.first)
+    #expect(conflict.transactions.sorted() == ["restart_main", "restart_spare"])
+    #expect(conflict.turns.count == 2)
+  }
+
   @Test func aRequestCanOutlastItsOwnLease() throws {
     let text = """
       regions: [a]

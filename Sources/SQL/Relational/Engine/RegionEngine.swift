@@ -95,6 +95,8 @@ class RegionEngine {
   var loggedReads: [Key] { [] }
   /// The rows that the last call would have locked on a session.
   var loggedLocks: [Key] { [] }
+  /// Returns the searches since its last use, if calls are logged. Only an engine that has sessions reports them.
+  func takeSearches() -> [RowSearch] { [] }
   /// The SQL whose conditions the log lacks.
   var unlogged: [String] { [] }
 

@@ -34,6 +34,9 @@ package struct StatementAccess {
   package var readRows: [Key] = []
   /// The rows that they have written, or locked against a write.
   package var heldRows: [Key] = []
+  /// The committed and the new versions of those rows.
+  package var heldVersions: [RowImage] = []
+  package var searches: [RowSearch] = []
   /// A bit for each table that they have searched, and for each that they have changed, modulo 64.
   package var searchedTables: UInt64 = 0
   package var changedTables: UInt64 = 0
@@ -49,6 +52,8 @@ package struct StatementAccess {
   package mutating func add(_ other: StatementAccess) {
     readRows += other.readRows
     heldRows += other.heldRows
+    heldVersions += other.heldVersions
+    searches += other.searches
     searchedTables |= other.searchedTables
     changedTables |= other.changedTables
     holdsMore = holdsMore || other.holdsMore
@@ -145,16 +150,17 @@ extension TrialRegion {
       outcome.execution.sequel = request?.sequelAfterAbort()
       return (.ended(outcome), outcome.draws)
     case .conflict, .lost, .duplicate: return (.aborted, outcome.draws)
-    case .open, .waiting: return (reply(to: &transaction, after: outcome.execution), outcome.draws)
+    case .open, .waiting: return (reply(to: &transaction, after: outcome), outcome.draws)
     }
   }
 
-  private func reply(to transaction: inout SteppedTransaction, after execution: Execution) -> Reply
-  {
+  private func reply(to transaction: inout SteppedTransaction, after outcome: Outcome) -> Reply {
+    let execution: Execution = outcome.execution
     guard let own = open(transaction.call) else {
       preconditionFailure("an open transaction has a session")
     }
-    let access: StatementAccess = newAccess(of: own, &transaction)
+    var access: StatementAccess = newAccess(of: own, &transaction)
+    access.searches = outcome.searches
     guard execution.progress == .open else {
       transaction.progress = own.commitsAt == nil ? .waitingForLock : .committing
       return own.commitsAt == nil ? .waiting(access) : .open(pause: .zero, access)
@@ -181,6 +187,10 @@ extension TrialRegion {
       access.heldRows += [change.before, change.after].compactMap {
         sessions.storage.key(ofRow: $0, in: change.table)
       }
+      // A row that cannot be stored fails the commit.
+      let model: TableModel = sessions.storage.schema.tables[change.table]
+      guard let values = try? change.after.map(model.data) else { continue }
+      access.heldVersions.append(RowImage(table: change.table, writer: 0, values: values))
     }
     for lock in locks.dropFirst(known.locks) {
       switch lock.resource {
@@ -191,6 +201,7 @@ extension TrialRegion {
       }
     }
     access.heldRows += own.validatedRows.dropFirst(known.validated).map(\.key)
+    access.heldVersions += access.heldRows.map(engine.cache.row)
     let hasSnapshot: Bool = own.pinnedVersion != nil
     access.holdsMore = changes.count != known.changes || locks.count != known.locks
     access.takesSnapshot = hasSnapshot && !transaction.hasSnapshot

@@ -14,6 +14,9 @@ package final class TrialRegion {
     package var execution: Execution
     /// The rows that it read, also those that it looked for in vain by their key.
     package let reads: [Key]
+    package let searches: [RowSearch]
+    /// About the number of rows that it has looked at.
+    package let visitedRows: Int
     /// Set if the engine could not run the call as the real database would.
     package let limit: String?
     /// Whether that limit is the one on its steps.
@@ -21,8 +24,13 @@ package final class TrialRegion {
     package let draws: Draws
   }
 
+  /// SQLite's steps in the time that the executor needs for a row.
+  private static let stepsPerRow: Int = 20
+
   let engine: RegionEngine
   let region: LoneRegion
+  /// Whether a search can lock or be validated by more than its values, as at serializable.
+  private let searchesWholeTables: Bool
 
   package var rows: RowDirectory { engine.run.rows }
   package var findings: FunctionFindings { engine.run.findings }
@@ -44,6 +52,9 @@ package final class TrialRegion {
     run.keepsTraces = false
     run.knownRuns = ReplyTree()
     run.sessionOptions = workload.isolation?.onOneServer
+    let control: ConcurrencyControl? = run.sessionOptions?.control
+    searchesWholeTables =
+      workload.levels.contains(.serializable) || control != .postgresql && control != .autocommit
     region = try LoneRegion(run)
     engine = region.engine
     try engine.startLogging(schema: workload.application.sources.first?.text ?? "")
@@ -51,18 +62,19 @@ package final class TrialRegion {
 
   /// Makes a second region with the same row keys. Its lone statements stop before their commits.
   package init(beside other: TrialRegion, of workload: SQLWorkload) throws {
+    searchesWholeTables = other.searchesWholeTables
     region = try LoneRegion(other.engine.run)
     engine = region.engine
     region.sessions?.hasClock = true
     try engine.startLogging(schema: workload.application.sources.first?.text ?? "")
   }
 
-  /// Returns the rows to which a row's foreign keys refer. The result is nil if one refers to other columns than a primary key.
-  package func parents(of row: RowImage) -> [Key]? {
+  /// Returns the rows to which a row's foreign keys refer by their primary keys.
+  package func parents(of row: RowImage) -> [Key] {
     let tables: [SQLTable] = rows.database.tables
     var keys: [Key] = []
-    for reference in tables[row.table].foreignKeys where row.exists {
-      guard reference.parentColumns == tables[reference.parent].key else { return nil }
+    for reference in tables[row.table].foreignKeys
+    where row.exists && reference.parentColumns == tables[reference.parent].key {
       let values: [Datum] = reference.columns.map { row.values[$0] }
       if !values.contains(.null) {
         keys.append(engine.run.rows.key(of: RowIdentity(reference.parent, key: values)))
@@ -99,12 +111,18 @@ package final class TrialRegion {
   ) -> Outcome {
     engine.sequences.assume(
       sequences.draws, offset: Int64(sequences.offset), stride: Int64(sequences.stride))
+    let earlierSteps: Int = engine.cache.sandbox.totalSteps
     var execution: Execution = engine.execute(call)
+    // The first increase of the total can be due to the steps of earlier calls.
+    let steps: Int = max(0, engine.cache.sandbox.totalSteps - earlierSteps - Sandbox.stepsPerCheck)
     if engine.run.options.transactions?.control == .optimistic {
       execution.validatedRows += engine.loggedLocks
     }
+    let searches: [RowSearch] = engine.takeSearches()
     return Outcome(
       execution: execution, reads: execution.reads.map(\.key) + engine.loggedReads,
+      searches: searchesWholeTables ? searches.map { RowSearch(table: $0.table) } : searches,
+      visitedRows: engine.lastWork.steps + steps / Self.stepsPerRow,
       limit: engine.run.exceededLimit.take(), isOutOfSteps: log.isOutOfSteps,
       draws: engine.sequences.local)
   }

@@ -27,12 +27,21 @@ final class PostgreSQLEngine: RegionEngine, RowApplier {
     _ schema: DatabaseSchema, _ run: SQLRun, _ base: any Store, _ cache: RowCache, region: Int,
     of regions: Int
   ) {
-    cache.postponeWrites()
     storage = RegionStorage(schema, cache, run)
     super.init(run, base, rows: cache, region: region, of: regions)
     storage.sequences = sequences
     openTransactions = run.sessionOptions.map { RegionSessions(self, storage, $0) }
     cache.versions = openTransactions?.versions
+  }
+
+  override func startLogging(schema: String) throws {
+    try super.startLogging(schema: schema)
+    storage.searches = []
+  }
+
+  override func takeSearches() -> [RowSearch] {
+    defer { storage.searches = [] }
+    return storage.searches ?? []
   }
 
   override func invalidateRegisters() {

@@ -15,9 +15,11 @@ final class RegionStorage: SQLStorage {
   private var readKeys: Set<Key> = []
   /// For each table, the key that was asked for last. A statement asks for the same one several times.
   private var last: [(values: [SQLValue], key: Key?)?] = []
-  /// The rows that were read by their key lately, each at a place that its key selects.
-  private var decoded: [(stored: [Datum], table: Int, row: [SQLValue])] = []
-  private static let mostDecoded: Int = 512
+  /// The rows that were read lately, by the address of their stored values.
+  private var decoded: [UnsafePointer<Datum>?: (stored: [Datum], row: [SQLValue])] = [:]
+  private static let mostDecoded: Int = 8_192
+  /// Nil unless the search for conflicts needs them.
+  var searches: [RowSearch]?
   /// If set, queries see only these rows of each table.
   var visibleRows: [Int: [[Datum]]]?
   /// The statement that runs, if it writes its row without reading it.
@@ -173,13 +175,22 @@ final class RegionStorage: SQLStorage {
   }
 
   /// Returns the values of a stored row. A version that was read lately is not parsed again.
-  private func values(of row: RowImage, at key: Key, in table: Int) throws -> [SQLValue] {
-    let place: Int = Int(key) % Self.mostDecoded
-    while decoded.count <= place { decoded.append(([], -1, [])) }
-    if decoded[place].table != table || !decoded[place].stored.isSameArray(as: row.values) {
-      decoded[place] = (row.values, table, try schema.tables[table].row(from: row.values))
+  ///
+  /// - Parameter columns: If set, the other columns are NULL.
+  private func values(of stored: [Datum], in model: TableModel, columns: [Int]? = nil) throws
+    -> [SQLValue]
+  {
+    if let columns {
+      var row: [SQLValue] = Array(copying: .null, count: stored.count)
+      for column in columns { row[column] = try model.value(of: stored[column], inColumn: column) }
+      return row
     }
-    return decoded[place].row
+    let address: UnsafePointer<Datum>? = stored.withUnsafeBufferPointer(\.baseAddress)
+    if let known = decoded[address] { return known.row }
+    if decoded.count == Self.mostDecoded { decoded.removeAll(keepingCapacity: true) }
+    let row: [SQLValue] = try model.row(from: stored)
+    decoded[address] = (stored, row)
+    return row
   }
 
   /// Returns nil if a column of the type cannot have the value.
@@ -216,12 +227,22 @@ final class RegionStorage: SQLStorage {
     if isPrimaryKey(lookup, of: table) {
       guard let key = key(of: table, values), case let row = cache.row(key) else { return }
       guard row.exists else { return try placeholder(in: table, key: values).map(body) ?? () }
-      return try body(self.values(of: row, at: key, in: table))
+      return try body(self.values(of: row.values, in: model, columns: wanted))
     }
     guard case (var identity, let data)? = bindings(of: lookup, values, in: model) else { return }
+    if searches != nil { note(lookup, data, in: table) }
+    let readsCommitted: Bool = transaction == nil && cache.postponed[table] != nil
+    if readsCommitted, lookup.range == nil, let columns = lookup.plainColumns,
+      let found = cache.rows(of: table, with: data, in: columns)
+    {
+      for row in found { try body(self.values(of: row, in: model, columns: wanted)) }
+      return
+    }
     let connection: Connection = connection(reading: table)
     let width: Int = cache.tables[table].columns.count
-    let columns: [Int] = wanted ?? Array(0..<width)
+    // The cache has the whole rows, which it may have decoded before.
+    let fetchesKeys: Bool = readsCommitted && wanted == nil
+    let columns: [Int] = fetchesKeys ? model.key : wanted ?? Array(0..<width)
     if let wanted { identity += [.max - 1] + wanted }
     // The body can run the same search, which then needs a statement of its own.
     let query: Statement =
@@ -232,20 +253,32 @@ final class RegionStorage: SQLStorage {
       )
     defer { queries[table][identity] = query }
     query.bind(data)
+    func row() throws -> [SQLValue] {
+      if fetchesKeys {
+        let key: [Datum] = columns.indices.map { query.datum(Int32($0)) }
+        return try self.values(of: cache.committedValues(withKey: key, in: table), in: model)
+      }
+      var row: [SQLValue] = Array(copying: .null, count: width)
+      for (place, column) in columns.enumerated() {
+        row[column] = try model.value(of: query.datum(Int32(place)), inColumn: column)
+      }
+      return row
+    }
     var failure: (any Error)?
     try cache.sandbox.unlimited {
       try query.eachRow(connection) {
-        do {
-          var row: [SQLValue] = Array(copying: .null, count: width)
-          for (place, column) in columns.enumerated() {
-            row[column] = try model.value(of: query.datum(Int32(place)), inColumn: column)
-          }
-          try body(row)
-        } catch { failure = error }
+        do { try body(row()) } catch { failure = error }
         return failure == nil
       }
     }
     if let failure { throw failure }
+  }
+
+  private func note(_ lookup: RowLookup, _ values: [Datum], in table: Int) {
+    let terms: [(column: Int, value: Datum)] = zip(lookup.terms, values).compactMap { term, value in
+      term.type.kind == .citext ? nil : term.column.map { ($0, value) }
+    }
+    searches?.append(RowSearch(table: table, terms: terms))
   }
 
   func approximateRowCount(of table: Int) -> Int {
@@ -395,14 +428,5 @@ final class RegionStorage: SQLStorage {
 
   func setLastValue(_ value: Int64, of sequence: SequenceModel) {
     sequences?.set(sequence.name, to: value)
-  }
-}
-
-extension [Datum] {
-  /// Whether both share their memory, and so have identical values.
-  fileprivate func isSameArray(as other: [Datum]) -> Bool {
-    withUnsafeBufferPointer { own in
-      other.withUnsafeBufferPointer { $0.baseAddress == own.baseAddress }
-    }
   }
 }

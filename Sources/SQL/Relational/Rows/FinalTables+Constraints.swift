@@ -182,15 +182,30 @@ extension FinalTables {
     return try references[old.table, default: []].filter { _, key in
       !new.exists || key.parentColumns.contains { old.values[$0] != new.values[$0] }
     }.flatMap { child, key in
-      try values(
-        "\(tables[child].select) WHERE \(tables[child].matching(key.columns))",
-        key.parentColumns.map { old.values[$0] }
-      ).map { name($0, in: child).key }
+      let sought: [Datum] = key.parentColumns.map { old.values[$0] }
+      let found: [[Datum]] =
+        try cache.rows(of: child, with: sought, in: key.columns)
+        ?? values("\(tables[child].select) WHERE \(tables[child].matching(key.columns))", sought)
+      return found.map { name($0, in: child).key }
     }
   }
 
-  package func checkViolations(among keys: [Key]? = nil) throws -> [Violation] {
-    try tables(of: keys).flatMap { index, table in
+  /// Whether the executor finds that a row meets its CHECK constraints, so that SQLite need not have the row.
+  private func meetsChecks(_ key: Key, in session: SQLSession?) -> Bool {
+    let row: RowImage = cache.row(key)
+    guard row.exists, let session, let model = database.model?.tables[row.table] else {
+      return false
+    }
+    return model.checks.allSatisfy {
+      (try? session.evaluate($0.condition, on: model.row(from: row.values)) != .boolean(false))
+        == true
+    }
+  }
+
+  package func checkViolations(among given: [Key]? = nil) throws -> [Violation] {
+    let session: SQLSession? = database.model.map { SQLSession($0) }
+    let keys: [Key]? = given?.filter { !meetsChecks($0, in: session) }
+    return try tables(of: keys).flatMap { index, table in
       try table.checks.enumerated().flatMap { number, check in
         try rows(of: index, where: "NOT (\(check)\n)", among: keys).filter { row in
           exemptRow(like: row, in: index, from: { $0.checks[number].name }) != row

@@ -6,6 +6,7 @@
 
 import CSQLite
 import Histories
+import SQLExecution
 import SQLSyntax
 import Simulation
 import Storage
@@ -13,7 +14,7 @@ import Storage
 /// The rows of one region, in SQLite.
 final class RowCache {
   private struct Entry {
-    /// The row in SQLite and the value of its register, or nil and null while it has its initial value.
+    /// The committed row and the value of its register, or nil and null while it has its initial value.
     var row: RowImage?
     var value = Datum.null
     var isStale = false
@@ -22,9 +23,9 @@ final class RowCache {
   /// The table of registers, which every strategy that runs SQL has first.
   let registers: Table
   let sandbox: Sandbox
-  private let connection: Connection
+  let connection: Connection
   let tables: [SQLTable]
-  private let run: SQLRun
+  let run: SQLRun
   /// For each table, the columns that an INSERT sets, and those of them outside the key.
   let storedColumns: [[Int]]
   let valueColumns: [[Int]]
@@ -34,8 +35,8 @@ final class RowCache {
   private var overwrites: [Statement?]
   private lazy var opening: Statement? = try? connection.prepare("BEGIN")
   private lazy var closing: Statement? = try? connection.prepare("COMMIT")
-  /// For each table whose writes can wait, the version that SQLite still has of each row that differs.
-  @exclusivity(unchecked) private var unwritten: [[Key: RowImage]?]
+  /// For each table, nil unless its writes can wait.
+  let postponed: [PostponedTable?]
   /// Gets the committed rows that it replaces. Nil unless transactions overlap.
   var versions: RowVersions?
   /// The rows of the store that a UNIQUE constraint keeps out of SQLite.
@@ -69,7 +70,8 @@ final class RowCache {
     valueColumns = tables.map { table in table.storedColumns.filter { !table.key.contains($0) } }
     loads = tables.map { _ in nil }
     overwrites = tables.map { _ in nil }
-    unwritten = tables.map { _ in nil }
+    let model: DatabaseSchema? = run.rows.schemaKey == nil ? database.model : nil
+    postponed = tables.indices.map { table in model.flatMap { PostponedTable($0.tables[table]) } }
     connection = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
     guard version > 0 else { return }
     run.rows.numberInitialRows()
@@ -125,35 +127,59 @@ final class RowCache {
     guard !incoming.isEmpty else { return }
     versions?.retain(incoming.lazy.map { ($0.key, self.row($0.key)) })
     sandbox.allow(steps: .max)
-    incoming.removeAll { postpone($0.key, $0.value) }
-    guard !incoming.isEmpty else { return }
-    _ = opening?.run()
-    // All deletes come first, because rows can have swapped their unique values.
-    var images: [(row: RowImage, isLoaded: Bool)] = []
-    images.reserveCapacity(incoming.count)
-    for (key, value) in incoming {
-      let old: RowImage = row(key)
-      let new: RowImage = RowImage(packed: value) ?? run.rows.initial[Int(key)]
-      let isLoaded: Bool = overwrite(old, with: new)
-      if !isLoaded { remove(old) }
-      images.append((new, isLoaded))
+    // Once SQLite must decide on a row, it gets the later rows of that table too, so that the first of two duplicates stays.
+    var undecided: [Int] = []
+    incoming.removeAll { key, value in
+      let table: Int = run.rows.initial[Int(key)].table
+      guard !undecided.contains(table) else { return false }
+      let isPostponed: Bool = postpone(value, at: key, in: table)
+      if !isPostponed { undecided.append(table) }
+      return isPostponed
     }
-    for ((key, value), (new, isLoaded)) in zip(incoming, images) {
-      var image = new
-      var value = value
-      if image.exists, image.layout != tables[image.table].layout || tables[image.table].isAbsent {
+    undecided.forEach(write)
+    if !incoming.isEmpty { load(incoming) }
+  }
+
+  private func load(_ incoming: [(key: Key, value: Datum)]) {
+    let changes: [(old: RowImage, new: RowImage)] = incoming.map { key, value in
+      var new: RowImage = RowImage(packed: value) ?? run.rows.initial[Int(key)]
+      if new.exists, new.layout != tables[new.table].layout || tables[new.table].isAbsent {
         run.exceededLimit =
           "a write was stored after the DDL that changed its table, which is not supported"
-        image.values = []
+        new.values = []
       }
-      if image.exists, !isLoaded, !insert(image) {
+      return (row(key), new)
+    }
+    replace(changes) { place, isStored in
+      var ((key, value), image) = (incoming[place], changes[place].new)
+      if !isStored {
         rejected.append((key, image))
         (image.values, value) = ([], .integer(0))
       }
       if run.options.mergesRows { regenerate(&image) }
-      (entries[Int(key)].row, entries[Int(key)].value) = (image, value)
+      setCommittedRow(image, value, at: key, isInSQLite: true)
     }
+  }
+
+  /// Writes rows to SQLite, and tells `report` for each position whether SQLite has accepted it.
+  func replace(_ changes: [(old: RowImage, new: RowImage)], report: (Int, _ isStored: Bool) -> Void)
+  {
+    _ = opening?.run()
+    // All deletes come first, because rows can have swapped their unique values.
+    let isDone: [Bool] = changes.map { old, new in
+      if overwrite(old, with: new) { return true }
+      remove(old)
+      return !new.exists
+    }
+    for place in changes.indices { report(place, isDone[place] || insert(changes[place].new)) }
     _ = closing?.run()
+  }
+
+  func setCommittedRow(_ row: RowImage, _ value: Datum, at key: Key, isInSQLite: Bool) {
+    for (index, _) in postponed[row.table]?.indexes ?? [] {
+      index.replace(committedRow(key).values, with: row.values, unwrittenAt: isInSQLite ? nil : key)
+    }
+    (entries[Int(key)].row, entries[Int(key)].value) = (row, value)
   }
 
   /// A merge does not compute generated columns, so a loaded row takes them from SQLite.
@@ -235,68 +261,6 @@ final class RowCache {
     refresh { values[$0] }
   }
 
-  // MARK: Writes that wait
-
-  /// Lets SQLite get a table's rows only when it must read them. PostgreSQL's executor finds most rows by their keys, without SQLite.
-  func postponeWrites() {
-    guard run.rows.schemaKey == nil else { return }
-    for (index, table) in tables.enumerated()
-    where table.uniques.isEmpty && storedColumns[index].count == table.columns.count {
-      unwritten[index] = [:]
-    }
-  }
-
-  /// Call it before another connection reads or writes.
-  func writeAll() { for table in unwritten.indices { write(table) } }
-
-  /// A connection to the committed rows.
-  var loader: Connection {
-    writeAll()
-    return connection
-  }
-
-  /// The same, for a query of one table.
-  func loader(reading table: Int) -> Connection {
-    write(table)
-    return connection
-  }
-
-  /// Takes a row without SQLite. Returns false if SQLite must decide whether it can be stored.
-  private func postpone(_ key: Key, _ value: Datum) -> Bool {
-    let table: Int = run.rows.initial[Int(key)].table
-    guard unwritten[table] != nil else { return false }
-    let new: RowImage = RowImage(packed: value) ?? run.rows.initial[Int(key)]
-    let lacksValue: Bool = new.values.indices.contains {
-      new.values[$0].isNull && tables[table].columns[$0].isNotNull
-    }
-    guard !lacksValue, value.blobBytes < Sandbox.largestValue / 2 else {
-      write(table)
-      return false
-    }
-    if unwritten[table]?[key] == nil { unwritten[table]?[key] = committedRow(key) }
-    (entries[Int(key)].row, entries[Int(key)].value) = (new, value)
-    return true
-  }
-
-  private func write(_ table: Int) {
-    guard let rows = unwritten[table], !rows.isEmpty else { return }
-    unwritten[table] = [:]
-    sandbox.unlimited {
-      _ = opening?.run()
-      for key in rows.keys.sorted() {
-        guard let old = rows[key], case let new = committedRow(key), old.values != new.values,
-          !overwrite(old, with: new)
-        else { continue }
-        remove(old)
-        if new.exists, !insert(new) {
-          run.exceededLimit =
-            run.exceededLimit ?? "a row cannot be stored: \(sandbox.message(connection.error()))"
-        }
-      }
-      _ = closing?.run()
-    }
-  }
-
   // MARK: Transactions
 
   /// A row as the open transaction sees it.
@@ -305,7 +269,7 @@ final class RowCache {
     return committedRow(key)
   }
 
-  private func committedRow(_ key: Key) -> RowImage {
+  func committedRow(_ key: Key) -> RowImage {
     (Int(key) < entries.count ? entries[Int(key)].row : nil) ?? run.rows.initial[Int(key)]
   }
 
@@ -339,9 +303,7 @@ final class RowCache {
       writes.append(write)
       guard isInSQLite else { return }
       invalidate(key)
-      (entries[Int(key)].row, entries[Int(key)].value) = (
-        after, hasRounded ? .integer(0) : write.value
-      )
+      setCommittedRow(after, hasRounded ? .integer(0) : write.value, at: key, isInSQLite: true)
     }
     for edit in edits {
       if edit.oldKey != edit.key { add(edit.oldKey) }

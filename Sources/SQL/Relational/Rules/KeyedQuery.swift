@@ -168,7 +168,7 @@ final class KeyedQuery: StandingQuery {
     let values: [Datum] = route.columns.map { row[$0.own] }
     guard seen.insert([.integer(Int64(index))] + values).inserted else { return true }
     let table: SQLTable = cache.tables[part.routes[parent].table]
-    let rows: [[Datum]] = try cache.loader.values(
+    let rows: [[Datum]] = try cache.loader(reading: part.routes[parent].table).values(
       "\(table.select) WHERE \(table.matching(route.columns.map(\.parent))) LIMIT \(Self.mostKeys + 1)",
       values)
     return try rows.count <= Self.mostKeys
@@ -204,8 +204,7 @@ final class KeyedQuery: StandingQuery {
         [(route.table, route.searched)]
           + (route.parent.map { [(part.routes[$0].table, route.columns.map(\.parent))] } ?? [])
       }
-      for (index, columns) in searches
-      where Set(cache.tables[index].key.prefix(columns.count)) != Set(columns) {
+      for (index, columns) in searches where try !hasIndex(on: columns, of: cache.tables[index]) {
         let table: SQLTable = cache.tables[index]
         let name: String = "splitbrain rule \(index) \(columns)".quotedName
         cache.sandbox.allow(steps: .max)
@@ -213,6 +212,17 @@ final class KeyedQuery: StandingQuery {
           "CREATE INDEX IF NOT EXISTS \(name) ON \(table.name.quotedName) (\(table.list(columns)))")
       }
     }
+  }
+
+  private func hasIndex(on columns: [Int], of table: SQLTable) throws -> Bool {
+    guard Set(table.key.prefix(columns.count)) != Set(columns) else { return true }
+    let sql: String = """
+      SELECT 1 FROM pragma_index_list(?) list, pragma_index_xinfo(list.name) term
+      WHERE NOT list.partial AND term.coll = 'BINARY' AND term.seqno < \(columns.count)
+        AND term.cid IN (\(columns.map(String.init).joined(separator: ", ")))
+      GROUP BY list.name HAVING count(*) = \(columns.count)
+      """
+    return try !cache.connection.values(sql, [.text(table.name)]).isEmpty
   }
 
   /// - Parameters:

@@ -17,7 +17,7 @@ final class Sandbox {
   static let largestValue = 1_000_000
   /// In pages of 4 kB.
   private static let largestDatabase = 131_072
-  private static let stepsPerCheck = 10_000
+  static let stepsPerCheck = 10_000
 
   let vfs: SandboxVFS
   let generator = Generator(Random(seed: 0))
@@ -25,6 +25,8 @@ final class Sandbox {
   var nextValue: (String) -> Int64 = { _ in 0 }
   private var steps = databaseSteps
   private var stepsLeft = databaseSteps
+  /// The steps of all its statements so far. It grows only by whole multiples of `stepsPerCheck`.
+  private(set) var totalSteps: Int = 0
   private var hasOpened: Bool = false
   private let expressions: ExpressionFunction?
 
@@ -80,6 +82,7 @@ final class Sandbox {
       { context in
         let sandbox = Sandbox.of(context)
         sandbox.stepsLeft -= Sandbox.stepsPerCheck
+        sandbox.totalSteps += Sandbox.stepsPerCheck
         return sandbox.stepsLeft < 0 ? 1 : 0
       }, Unmanaged.passUnretained(self).toOpaque())
     return connection

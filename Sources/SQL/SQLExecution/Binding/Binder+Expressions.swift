@@ -298,6 +298,11 @@ extension Binder {
         usage.objects.insert(name)
       }
       if call.name != "currval" { usage.sequences.insert(name) }
+      guard call.name == "nextval", !name.isEmpty else { break }
+      // The built-in function would parse the name for each row.
+      var bound: BoundExpression = try apply(call.name, operands.map { try bind($0) })
+      bound.evaluate = { [name] in .integer(try $0.session.nextValue(ofSequence: name)) }
+      return bound
     case "timezone" where operands.count == 2:
       // A zone that is not supported is refused even if no row reaches the call.
       let zone = try bind(operands[0])

@@ -224,7 +224,7 @@ package final class RowLookup: Sendable {
   /// The columns that its terms and its condition read.
   package let columns: [Int]
   /// The columns of the terms. Nil if it has an expression or a condition.
-  let plainColumns: [Int]?
+  package let plainColumns: [Int]?
   /// A storage may leave out the rows beyond it.
   package let range: ValueRange?
 

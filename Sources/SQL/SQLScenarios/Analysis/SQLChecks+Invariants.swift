@@ -193,9 +193,10 @@ extension SQLChecks {
   private func rowsAnomaly(
     _ invariant: Invariant, _ offence: FinalResults.Entry, _ conclusion: String
   ) -> Anomaly {
+    // An explanation runs the whole query, and a search shows no examples.
+    let final: FinalTables? = scenario.stateBudget == nil ? databases[offence.database].tables : nil
     let result: FinalTables.QueryResult =
-      (try? databases[offence.database].tables.explainedResult(of: invariant, seed: recording.seed))
-      ?? offence.result
+      (try? final?.explainedResult(of: invariant, seed: recording.seed)) ?? offence.result
     let discarded = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
     let keys = result.keys.isEmpty ? discarded.map { [$0.key] } ?? [] : result.keys
     return evidence.anomaly("invariant", rows: keys, conclusion) { shown in

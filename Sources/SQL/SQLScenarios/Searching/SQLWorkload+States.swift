@@ -17,7 +17,7 @@
 // Replaying/    `ScheduleTrial` describes a counterexample for the simulator. It counts only if a run shows it, and otherwise its
 //               rule is unknown.
 //
-// A pass claims only the scopes that have finished.
+// A pass claims only the scopes that `ScopeSearch` has finished. `Hunts` tries schedules beyond them.
 
 import Histories
 import Relational
@@ -70,7 +70,7 @@ extension SQLWorkload {
         runner, checker, judge: judge)
       GroupSearch(
         group, layouts, runner, checker, findings,
-        mostWork: judge.mostWork / 2 / searched.count * group.count
+        mostWork: judge.mostWork / searched.count * group.count
       )
       .run(testing: models, demanding: scenario.demandedScope, adding: &coverage)
       for own in group {

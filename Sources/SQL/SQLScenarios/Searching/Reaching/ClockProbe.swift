@@ -50,7 +50,8 @@ struct ClockProbe {
       state.wait(until: state.waited + time)
     }
     return Attempt(
-      call: call, state: runner.initialState, trace: progress.trace, ending: progress.ending,
+      call: call, state: runner.initialState, trace: progress.trace, accesses: progress.accesses,
+      ending: progress.ending,
       move: nil)
   }
 

@@ -7,37 +7,39 @@ import Simulation
 
 /// The values, the states and the pairs of calls that serial runs suggest.
 final class GroupReach {
-  /// One choice of values, with its states and its share of the work.
+  /// One choice of values, with its states.
   final class Pass {
     let walk: StateWalk
     /// The numbers of values for each key that it stands for. Empty for other choices.
     var widths: [Int]
-    var share: Double
     /// Whether a verdict needs all of its schedules of two calls.
     var isRequired: Bool
     private let countsErrors: Bool
     private var menus: [Bool: FocusMenu] = [:]
 
-    init(_ walk: StateWalk, widths: [Int], share: Double, isRequired: Bool, countsErrors: Bool) {
-      (self.walk, self.widths, self.share) = (walk, widths, share)
+    init(_ walk: StateWalk, widths: [Int], isRequired: Bool, countsErrors: Bool) {
+      (self.walk, self.widths) = (walk, widths)
       (self.isRequired, self.countsErrors) = (isRequired, countsErrors)
     }
 
+    /// Whether its schedules from the initial data count towards a scope.
+    var isOfScope: Bool { isRequired || !widths.isEmpty }
     var offeredBehaviors: Set<UInt64> { menus.values.reduce([]) { $0.union($1.behaviors) } }
 
-    func menu(renews: Bool) -> FocusMenu {
+    /// Returns the schedules of its calls from one of its states.
+    func origin(_ start: StateWalk.Start, _ bounds: ScheduleSearch.Bounds, for monitor: RuleMonitor)
+      -> ScheduleSearch.Origin
+    {
+      let renews: Bool = monitor.scheduler.layout.merger != nil
       let menu: FocusMenu =
         menus[renews] ?? FocusMenu(walk, countsErrors: countsErrors, addsRenewals: renews)
       menus[renews] = menu
-      return menu
+      var own: ScheduleSearch.Bounds = bounds
+      own.subjects = start.subjects
+      return ScheduleSearch.Origin(state: start.state, bounds: own, menu: menu)
     }
   }
 
-  private static let walkShare: Double = 0.1
-  private static let surveyShare: Double = 0.08
-  private static let probeShare: Double = 0.3
-  private static let reorderingShare: Double = 0.45
-  private static let sweepShare: Double = 1
   /// The most examples around which further values are chosen.
   private static let mostAnchors: Int = 8
   /// The number of drawn calls that run on each of a few states of the long run.
@@ -71,8 +73,6 @@ final class GroupReach {
     conditions = OpenConditions(group, runner, findings)
   }
 
-  private func limit(_ share: Double) -> Int { budget.limit(share) }
-
   func prepare() {
     surveyCalls()
     planPasses()
@@ -87,16 +87,16 @@ final class GroupReach {
 
   private func surveyCalls() {
     runShort()
-    probe.probeNewExamples(until: limit(Self.probeShare))
+    probe.probeNewExamples(until: budget.end(of: .hunt))
     // These runs also wait, if the probes have found a reason to.
     runShort()
-    longRun = survey.runLong(until: limit(Self.surveyShare), visit: findings.check)
-    probe.probeNewExamples(until: limit(Self.probeShare))
+    longRun = survey.runLong(until: budget.end(of: .sample), visit: findings.check)
+    probe.probeNewExamples(until: budget.end(of: .hunt))
     probe.assignUses()
   }
 
   private func runShort() {
-    let limit: Int = limit(Self.surveyShare / 2)
+    let limit: Int = budget.end(of: .sample)
     survey.runShort(until: { limit }) { attempt, _, _ in
       attempt.move.map { findings.check($0.next) }
     }
@@ -113,20 +113,20 @@ final class GroupReach {
         search(pair)
       }
     }
-    var end: Int = limit(Self.reorderingShare / 2)
+    var end: Int = budget.end(of: .attempt)
     survey.runShort(until: { isDone ? 0 : end }, mixesDrawnCalls: true, visit: visit)
     reachOtherResults()
-    end = limit(Self.reorderingShare)
+    end = budget.end(of: .hunt)
     survey.runShort(until: { isDone ? 0 : end }, mixesDrawnCalls: true, visit: visit)
-    end = limit(Self.reorderingShare)
+    end = budget.end(of: .hunt)
     survey.repeatExamples(until: { isDone ? 0 : end }, visit: visit)
   }
 
   /// Tries harder for the results that no call has had so far.
   private func reachOtherResults() {
-    let limit: Int = limit(Self.sweepShare)
+    let limit: Int = budget.end(of: .sweep)
     repeat {
-      probe.probeNewExamples(until: self.limit(Self.probeShare))
+      probe.probeNewExamples(until: budget.end(of: .hunt))
     } while !findings.isOver && conditions.sweepNext(until: limit)
     // Only a call that finds its row shows that a parameter is an amount.
     probe.assignUses()
@@ -134,26 +134,19 @@ final class GroupReach {
   }
 
   /// Pairs each example with the calls on its rows, and then the calls that share rows by chance.
-  ///
-  /// - Parameter search: Gets some pairs, and their part of the work for pairs.
-  func forEachSharing(_ search: (SharedRows, _ part: Double) -> Void) {
-    var isDone: Bool { findings.isOver || findings.rules.isEmpty }
-    let examples: [Attempt] = runner.reach.examples(of: group).filter { $0.move != nil }
-    for example in examples where !isDone {
-      search(.around(example, in: group, runner), 1 / Double(min(examples.count, Self.mostAnchors)))
-    }
-    if !isDone { search(.ofAllValues(in: passes[0].walk, until: limit(Self.surveyShare)), 1) }
-    for state in [longRun.count / 8, longRun.count / 2, longRun.count - 1].map({ longRun[$0] })
-    where !isDone {
+  func sharedRows() -> [SharedRows] {
+    guard !findings.isOver, !findings.rules.isEmpty else { return [] }
+    var anchors: [Attempt] = runner.reach.examples(of: group).filter { $0.move != nil }
+    var lists: [SharedRows] = [.ofAllValues(in: passes[0].walk, until: budget.end(of: .sample))]
+    for state in [longRun.count / 8, longRun.count / 2, longRun.count - 1].map({ longRun[$0] }) {
       let calls: [Pump.Call] = (0..<Self.drawnCalls).map { _ in survey.drawnCall() }
       let attempts: [Attempt] = calls.map { runner.run($0.plan, by: $0.caller, on: state) }.filter {
         $0.move != nil
       }
-      search(SharedRows(among: attempts.compactMap(\.move), on: state, partners: 2), 1 / 4)
-      for attempt in attempts.distinct(by: \.call.transaction) where !isDone {
-        search(.around(attempt, in: group, runner), 1 / 4 / Double(group.count))
-      }
+      lists.append(SharedRows(among: attempts.compactMap(\.move), on: state, partners: 2))
+      anchors += attempts.distinct(by: \.call.transaction)
     }
+    return anchors.compactMap { findings.isOver ? nil : .around($0, in: group, runner) } + lists
   }
 
   // MARK: Values and states
@@ -164,22 +157,20 @@ final class GroupReach {
     let first: [CallPlan] = narrow.plans(of: group).distinct(by: \.transaction.index)
     let related = runner.relatedValues(
       of: first.map { runner.run($0, by: callers[0], on: initial) })
-    let planned: [(focus: Focus, share: Double)] = [
-      (narrow, 0.3), (Focus(group, width: 2), 0.35),
-      (Focus(group, width: 3, related: related), 0.15),
+    let planned: [Focus] = [
+      narrow, Focus(group, width: 2), Focus(group, width: 3, related: related),
     ]
-    for (index, (focus, share)) in planned.enumerated() {
-      add(focus, from: initial, widths: [index + 1], share: share, isRequired: index == 1)
+    for (index, focus) in planned.enumerated() {
+      add(focus, from: initial, widths: [index + 1], isRequired: index == 1)
     }
-    if let focus = Focus(combinationsOf: group) {
-      add(focus, from: initial, widths: [], share: 0.35, isRequired: true)
+    if let focus = Focus(combinationsOf: group) { add(focus, from: initial, isRequired: true) }
+    for pass in passes {
+      let driven: [SearchedTransaction] = pass.widths.contains(2) ? group : []
+      walk(pass.walk, until: budget.end(of: .sample), driving: driven)
     }
-    for pass in passes { walk(pass, driving: pass.widths.contains(2) ? group : []) }
     // The first rows can be unlike the others, so each transaction also gets values that are drawn.
     for transaction in group where !findings.isOver {
-      if let anchor = drawnCall(of: transaction, on: initial) {
-        addPass(around: anchor, share: 0.2 / Double(group.count))
-      }
+      drawnCall(of: transaction, on: initial).map(addPass(around:))
     }
     driveDrawnCalls()
   }
@@ -192,21 +183,22 @@ final class GroupReach {
     }
     let count: Int = passes.count
     for example in rare.prefix(Self.mostAnchors) where !findings.isOver {
-      addPass(around: example, share: 0.3 / Double(min(rare.count + 1, Self.mostAnchors)))
+      addPass(around: example)
     }
     return Array(passes[count...])
   }
 
-  private func addPass(around anchor: Attempt, share: Double) {
+  private func addPass(around anchor: Attempt) {
     let focus: Focus = Focus(
       group, width: 2, anchor: anchor.plan, related: runner.relatedValues(of: [anchor]))
     let count: Int = passes.count
-    add(focus, from: anchor.state, widths: [], share: share)
-    if passes.count > count { walk(passes[count], driving: [anchor.plan.transaction]) }
+    add(focus, from: anchor.state)
+    guard passes.count > count else { return }
+    walk(passes[count].walk, until: runner.work, driving: [anchor.plan.transaction])
   }
 
   private func add(
-    _ focus: Focus, from state: SearchState, widths: [Int], share: Double, isRequired: Bool = false
+    _ focus: Focus, from state: SearchState, widths: [Int] = [], isRequired: Bool = false
   ) {
     let same: Int? = passes.firstIndex {
       $0.walk.focus == focus && $0.walk.starts[0].state.fingerprint == state.fingerprint
@@ -215,11 +207,10 @@ final class GroupReach {
       let walk: StateWalk = StateWalk(group, focus, runner, callers: callers, from: state)
       return passes.append(
         Pass(
-          walk, widths: widths, share: share, isRequired: isRequired,
+          walk, widths: widths, isRequired: isRequired,
           countsErrors: findings.rules.contains(where: \.isOfErrors)))
     }
     passes[same].widths += widths
-    passes[same].share += share
     passes[same].isRequired = passes[same].isRequired || isRequired
   }
 
@@ -229,7 +220,7 @@ final class GroupReach {
       return nil
     }
     var random: Random = Random(seed: 0, stream: "anchor/\(transaction.name)")
-    let limit: Int = limit(runner.active.contains(transaction.index) ? 0.01 : 0.1)
+    let limit: Int = budget.end(of: .sample)
     repeat {
       let attempt: Attempt = runner.run(transaction.draw(&random), by: callers[0], on: state)
       if attempt.move?.changesRows == true { return attempt }
@@ -237,10 +228,9 @@ final class GroupReach {
     return nil
   }
 
-  private func walk(_ pass: Pass, driving driven: [SearchedTransaction]) {
-    let walk: StateWalk = pass.walk
+  private func walk(_ walk: StateWalk, until limit: Int, driving driven: [SearchedTransaction]) {
     guard !findings.isOver else { return }
-    walk.walk(until: limit(pass.share * Self.walkShare)) { move, isNew in
+    walk.walk(until: limit) { move, isNew in
       if isNew { findings.check(move.next) }
       findings.probe(move)
     }
@@ -275,7 +265,7 @@ final class GroupReach {
     conditions.unreached += drive.unreached.map {
       ($0.site, $0.calls, pump.calls.map(\.plan.transaction))
     }
-    // The pump's own call is the likeliest to race at its guard, so its pairs do not wait for a share of the walk's work.
+    // The pump's own call is the likeliest to race at its guard, so its pairs are searched apart from the walk's states.
     for start in drive.starts.distinct(by: \.state.fingerprint) where pump.isThorough {
       guard let (plan, caller) = pump.calls.last else { break }
       guardPairs.append(.around(runner.run(plan, by: caller, on: start.state), in: group, runner))

@@ -43,7 +43,7 @@ struct Reorderings {
         return nil
       }
       counts[kind, default: 0] += 1
-      return SharedRows(first, with: later.plan, on: base)
+      return SharedRows([(first, later.plan)], on: base)
     }
   }
 

@@ -20,8 +20,8 @@ struct SharedRows {
   /// The rarest kinds of pair come first.
   private(set) var pairs: [(Move, CallPlan)] = []
 
-  init(_ move: Move, with plan: CallPlan, on state: SearchState) {
-    (self.state, pairs) = (state, [(move, plan)])
+  init(_ pairs: [(Move, CallPlan)], on state: SearchState) {
+    (self.pairs, self.state) = (pairs, state)
   }
 
   /// - Parameters:

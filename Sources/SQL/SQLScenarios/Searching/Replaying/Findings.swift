@@ -49,6 +49,8 @@ final class Findings {
   }
 
   var isOver: Bool { judge.isOver(after: runner.work) }
+  /// Whether it is the short search of a run, which can only find a conflict.
+  var isShort: Bool { judge.mostWork < .max }
   var endsEarly: Bool { workLimit < .max }
   var hasRuleWithoutConflict: Bool { rules.contains { !$0.hasConflict } }
 

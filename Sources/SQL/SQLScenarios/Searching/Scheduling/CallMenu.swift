@@ -14,11 +14,7 @@ struct CallChoice {
   /// - Parameter countsErrors: Whether an error is an effect.
   init(_ attempt: Attempt, countsErrors: Bool, _ runner: CallRunner) {
     (call, isOneTransaction) = (attempt.call, attempt.trace.transactionCount == 1)
-    footprint = Footprint(
-      of: attempt.plan.transaction, rows: attempt.trace.rows, writes: attempt.writes,
-      hasFailed: attempt.ending == .failed,
-      draws: attempt.move.map { $0.next.draws.total != attempt.state.draws.total } ?? true,
-      runner)
+    footprint = Footprint(of: attempt, runner)
     guard let move = attempt.move else {
       effect = countsErrors && attempt.ending == .failed ? UInt64(call.transaction) : nil
       return

@@ -7,49 +7,63 @@ import Relational
 import Simulation
 
 /// What a call, or the rest of one, uses if it runs alone.
-struct Footprint {
+final class Footprint {
   private let transaction: SearchedTransaction
-  /// The rows that it reads or writes, and those that it writes.
-  private let rows: Set<Key>
+  /// The rows that it reads, writes, or locks through its foreign keys.
+  private var rows: Set<Key>
   private let writtenRows: Set<Key>
-  /// The rows that its foreign keys lock.
-  private var parentRows: Set<Key> = []
-  /// A bit for each table that it writes, and for each whose new rows can violate a constraint together with its own.
-  private var writtenTables: UInt64 = 0
-  private var constrainedTables: UInt64 = 0
+  /// The versions of those rows before and after.
+  private let writtenVersions: [RowImage]
+  private let searches: [RowSearch]
   private let hasFailed: Bool
-  private let drawsFromSequence: Bool
+  /// The sequences from which it draws, and those from which it has values still to draw.
+  private let sequences: [String]
+  private var laterSequences: [String]
 
-  init(
-    of transaction: SearchedTransaction, rows: [Key], writes: [Move.Write], hasFailed: Bool,
-    draws: Bool, _ runner: CallRunner
+  private init(
+    of call: TrialCall, reads: [Key], _ accesses: CallAccesses, hasFailed: Bool,
+    _ runner: CallRunner
   ) {
-    (self.transaction, self.rows, writtenRows) = (transaction, Set(rows), Set(writes.map(\.key)))
-    (self.hasFailed, drawsFromSequence) = (hasFailed, draws)
-    for write in writes {
-      let (row, table): (RowImage, SQLTable) = (
-        write.after.image, runner.tables[write.after.image.table]
-      )
-      writtenTables |= 1 << (row.table % 64)
-      if table.hasOtherUniqueKeys {
-        constrainedTables |= 1 << (row.table % 64)
-      }
-      if let parents = runner.region.parents(of: row) {
-        parentRows.formUnion(parents)
-      } else {
-        for key in table.foreignKeys { constrainedTables |= 1 << (key.parent % 64) }
-      }
-    }
+    (transaction, searches, self.hasFailed) = (call.plan.transaction, accesses.searches, hasFailed)
+    (sequences, laterSequences) = (accesses.sequences, accesses.sequences)
+    writtenRows = Set(accesses.writes.map(\.key))
+    writtenVersions = accesses.writes.flatMap(\.versions)
+    rows = writtenRows.union(reads)
+    for write in accesses.writes { rows.formUnion(runner.region.parents(of: write.after.image)) }
   }
 
-  /// Runs the rest of a call on a state.
-  init(of begun: CallProgress, on start: SearchState, _ runner: CallRunner) {
-    var (progress, state): (CallProgress, SearchState) = (begun, start)
-    while progress.next != nil { state = runner.advance(&progress, on: state, isReachable: false) }
+  convenience init(of attempt: Attempt, _ runner: CallRunner) {
     self.init(
-      of: progress.call.plan.transaction, rows: progress.reads + progress.writes.map(\.key),
-      writes: progress.writes,
-      hasFailed: progress.ending == .failed, draws: state.draws.total != start.draws.total, runner)
+      of: attempt.call, reads: attempt.trace.rows, attempt.accesses,
+      hasFailed: attempt.ending == .failed, runner)
+  }
+
+  convenience init(of progress: CallProgress, _ runner: CallRunner) {
+    self.init(
+      of: progress.call, reads: progress.reads, progress.accesses,
+      hasFailed: progress.ending == .failed, runner)
+  }
+
+  /// Runs a request from the start of its open transaction to its end, with the sequence values that it has drawn so far. Returns
+  /// nil if no such run has those values, because another call has drawn in between.
+  convenience init?(of request: OpenRequest, on present: SearchState, _ runner: CallRunner) {
+    guard !request.hasGapInDraws else { return nil }
+    var (progress, state): (CallProgress, SearchState) = (
+      request.progress, SearchState(like: present)
+    )
+    let (before, after): (TrialRegion.Draws, TrialRegion.Draws) = request.draws
+    for name in after.keys { state.draws[name] = before[name] }
+    while progress.next != nil { state = runner.advance(&progress, on: state, isReachable: false) }
+    let known: Int = request.progress.accesses.sequences.count
+    let later: [String] = progress.accesses.sequences.dropFirst(known).filter { name in
+      after[name].map { $0.count == state.draws[name]?.count } != true
+    }
+    let continuesAfterOthers: Bool = later.contains { name in
+      after[name].map { $0.count != present.draws[name]?.count } == true
+    }
+    guard !continuesAfterOthers else { return nil }
+    self.init(of: progress, runner)
+    laterSequences = later
   }
 
   /// Whether it can matter that this call runs before a step of another one, and not after it.
@@ -57,40 +71,40 @@ struct Footprint {
     let (other, access): (SearchedTransaction, StatementAccess) = (
       move.call.plan.transaction, move.access
     )
-    guard !other.observesSessions, !transaction.observesSessions, !access.hasAdvisoryLock else {
-      return true
-    }
+    guard !other.observesSessions, !transaction.observesSessions, !access.hasAdvisoryLock,
+      !move.sequences.contains(where: laterSequences.contains)
+    else { return true }
     // A call that has failed has not shown all that it locks, and a gap has no key.
     if hasFailed || runner.region.locksGaps || move.ended.map({ $0.ending == .failed }) == true {
       return other.writtenTables & transaction.usedTables != 0
         || transaction.writtenTables & other.usedTables != 0
     }
+    // The last round trip can have statements before its commit.
     if let ended = move.ended {
-      // The last round trip can have statements before its commit.
-      let changed: UInt64 = ended.lastWrites.reduce(0) { $0 | 1 << ($1.after.image.table % 64) }
-      let isAffected: Bool =
-        ended.lastWrites.contains { rows.contains($0.key) || parentRows.contains($0.key) }
-        || changed & (transaction.scannedTables | constrainedTables) != 0
-      return isAffected || ended.reads.contains(where: writtenRows.contains)
-        || other.scannedTables & writtenTables != 0
-    }
-    let readsOwnWrites: Bool =
-      access.readRows.contains(where: writtenRows.contains)
-      || access.searchedTables & other.scannedTables & writtenTables != 0
-    let heldTables: UInt64 = access.heldRows.reduce(access.changedTables) {
-      $0 | 1 << (runner.initialRow($1).table % 64)
+      let seesCommit: Bool =
+        ended.lastWrites.contains { rows.contains($0.key) }
+        || RowSearch.any(of: searches, finds: ended.lastWrites.flatMap(\.versions))
+      // A rule can see the later value of a sequence while the earlier one is uncommitted.
+      let sharesSequence: Bool = ended.accesses.sequences.contains(where: sequences.contains)
+      return seesCommit || sharesSequence || isSeen(by: ended.reads, ended.accesses.searches)
     }
     let blocks: Bool =
-      access.heldRows.contains { rows.contains($0) || parentRows.contains($0) }
-      || heldTables & (transaction.scannedTables | constrainedTables) != 0
+      access.heldRows.contains(where: rows.contains)
+      || RowSearch.any(of: searches, finds: access.heldVersions)
       || access.holdsMore && transaction.takesLocks
         && access.readRows.contains(where: rows.contains)
-    return readsOwnWrites || blocks || access.takesSnapshot && writtenTables & other.usedTables != 0
-      || drawsFromSequence && move.drawsFromSequence
+    let changesSnapshot: Bool =
+      access.takesSnapshot && writtenVersions.contains { other.uses.contains($0.table) }
+    return blocks || changesSnapshot || isSeen(by: access.readRows, access.searches)
+  }
+
+  /// Whether its writes could change the result of some reads and searches.
+  private func isSeen(by reads: [Key], _ searches: [RowSearch]) -> Bool {
+    reads.contains(where: writtenRows.contains)
+      || RowSearch.any(of: searches, finds: writtenVersions)
   }
 }
 
-extension SQLTable {
-  /// Whether two rows with different primary keys can exclude each other.
-  var hasOtherUniqueKeys: Bool { !uniques.isEmpty || !exclusions.isEmpty }
+extension Move.Write {
+  fileprivate var versions: [RowImage] { [before, after.image] }
 }

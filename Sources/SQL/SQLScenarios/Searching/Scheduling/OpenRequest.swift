@@ -14,6 +14,10 @@ struct OpenRequest {
   var holdsLocks: Bool = false
   /// The rows that its open transaction has written or locked.
   private(set) var heldRows: [Key] = []
+  /// The sequences from which its open transaction has drawn, as they were before its first value and after its last.
+  private(set) var draws: (before: TrialRegion.Draws, after: TrialRegion.Draws) = ([:], [:])
+  /// Whether another call has drawn between two of those values.
+  private(set) var hasGapInDraws: Bool = false
   /// The content of its tables when its open transaction began.
   var firstContent: UInt64?
   /// Whether another site has committed since the last statement of its open transaction.
@@ -33,9 +37,24 @@ struct OpenRequest {
   var hasSession: Bool { transaction != nil || holdsLocks }
   var hasSent: Bool { progress.count > 0 || transaction != nil }
 
+  mutating func noteDraws(
+    from sequences: [String], before: TrialRegion.Draws, after: TrialRegion.Draws
+  ) {
+    for name in sequences {
+      if let last = draws.after[name] {
+        hasGapInDraws = hasGapInDraws || last.count != before[name]?.count
+      } else {
+        draws.before[name] = before[name]
+      }
+      draws.after[name] = after[name]
+    }
+    progress.accesses.sequences += sequences
+  }
+
   /// Notes the committed rows on which a round trip has run, and the rows and locks that it got.
   mutating func observe(_ access: StatementAccess, on state: SearchState) {
     heldRows += access.heldRows
+    progress.accesses.searches += access.searches
     let tables: UInt64 =
       access.takesSnapshot ? .max : access.searchedTables & searched.scannedTables
     observed.mix(

@@ -21,7 +21,7 @@ struct RandomWalks {
   private var random: Random = Random(seed: 0, stream: "schedules")
   private var states: Set<UInt64> = []
 
-  init(_ search: ScheduleSearch) { (scheduler, monitor) = (search.scheduler, search.monitor) }
+  init(_ monitor: RuleMonitor) { (scheduler, self.monitor) = (monitor.scheduler, monitor) }
 
   mutating func run(until limit: Int) {
     var idleWalks: Int = 0

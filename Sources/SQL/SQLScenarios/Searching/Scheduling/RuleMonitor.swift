@@ -18,7 +18,7 @@ final class RuleMonitor {
   private static let siteCount: Int = 3
 
   let findings: Findings
-  private let scheduler: Scheduler
+  let scheduler: Scheduler
   private var checker: RuleChecker { scheduler.checker }
   private var runner: CallRunner { scheduler.runner }
 

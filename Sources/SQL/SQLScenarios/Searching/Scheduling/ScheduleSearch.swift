@@ -1,4 +1,5 @@
 // Tries every schedule within a scope, depth first. A position that was reached before with no more calls is not expanded again.
+// A search can pause, so that several take turns within one amount of work.
 
 import Histories
 import Relational
@@ -17,6 +18,20 @@ final class ScheduleSearch {
     var subjects: Set<Int> = []
   }
 
+  /// The schedules of some calls from one state.
+  struct Origin {
+    let state: SearchState
+    let bounds: Bounds
+    let menu: any CallMenu
+  }
+
+  enum Progress {
+    case paused
+    case finished
+    /// It has no bound on its calls, and they keep reaching new states.
+    case abandoned
+  }
+
   /// A position, and its successors that are still to be tried.
   private struct Frame {
     let position: SchedulePosition
@@ -29,66 +44,106 @@ final class ScheduleSearch {
   /// A search without a bound on its calls gives up at a schedule of this many.
   private static let mostCallsOfUnbounded: Int = 24
 
-  let scheduler: Scheduler
-  let monitor: RuleMonitor
+  /// The least work of a turn. Each change of the search has to send the open transactions again.
+  private static let shortestTurn: Int = 200
+
+  private(set) var progress: Progress = .paused
+  private(set) var begunOrigins: Int = 0
+  private let origins: [Origin]
+  private let monitor: RuleMonitor
+  private var random: Random?
+  private var stack: [Frame] = []
+  /// The fewest calls with which each position was reached from the present origin.
+  private var seen: [UInt64: Int] = [:]
+  private var scheduler: Scheduler { monitor.scheduler }
   private var runner: CallRunner { scheduler.runner }
 
-  init(_ scheduler: Scheduler, _ findings: Findings) {
-    self.scheduler = scheduler
-    monitor = RuleMonitor(scheduler, findings)
+  /// - Parameter seed: Orders the steps at random. Searches that do not finish would otherwise all try the same first calls.
+  init(_ origins: [Origin], _ monitor: RuleMonitor, shuffledBy seed: UInt64? = nil) {
+    (self.origins, self.monitor) = (origins, monitor)
+    random = seed.map { Random(seed: $0, stream: "order of steps") }
   }
 
-  /// Returns whether it has finished before the runner's work reached a limit.
-  func explore(
-    from base: SearchState, within bounds: Bounds, _ menu: some CallMenu, until limit: Int
-  ) -> Bool {
-    let isUnbounded: Bool = bounds.calls == SearchCoverage.Scope.unbounded
-    /// The fewest calls with which each position was reached.
-    var seen: [UInt64: Int] = [:]
-    var stack: [Frame] = [frame(at: SchedulePosition(at: base, in: scheduler.layout), bounds, menu)]
-    while let top = stack.indices.last {
-      guard !monitor.isDone else { return true }
-      guard runner.work < min(limit, monitor.findings.workLimit), !monitor.findings.isOver else {
-        return false
+  var isPromised: Bool { scheduler.layout.isPromised }
+
+  /// Gives some searches equal parts of the work up to a limit. One that ends passes on the work that it does not need.
+  static func takeTurns(_ searches: [ScheduleSearch], until limit: Int) {
+    var open: [ScheduleSearch] = searches
+    while let first = open.first, first.mayGoOn(until: limit) || first.monitor.isDone {
+      for (index, search) in open.enumerated() {
+        let turn: Int = max(shortestTurn, (limit - first.runner.work) / (open.count - index))
+        search.run(until: first.runner.work + min(turn, limit - first.runner.work))
       }
-      var reached: SchedulePosition? = stack[top].first.take()
-      if reached == nil {
-        guard let step = stack[top].steps.popFirst() else {
-          stack.removeLast()
-          continue
-        }
-        reached = scheduler.take(step, at: stack[top].position)
-      }
-      guard let next = reached else { continue }
-      var asleep: SleepSet = stack[top].asleep.after(stepTo: next, runner)
-      stack[top].asleep.add(stepTo: next)
-      monitor.checkRules(at: next)
-      guard !next.isDeadEnd else { continue }
-      let loss: ScheduleStep? =
-        next.callCount < bounds.calls ? scheduler.lossOfAnswer(at: next) : nil
-      if let loss { stack.append(Frame(position: next, steps: [loss])) }
-      let isEnd: Bool =
-        next.callCount == bounds.calls && next.requests.isEmpty && !scheduler.layout.hasStandby
-      guard !isEnd, let open = monitor.openRules(at: next) else { continue }
-      let hash: UInt64 = next.hash(runner, areSitesAlike: scheduler.layout.areClientsAlike) &+ open
-      let calls: Int = isUnbounded ? 0 : next.callCount
-      if let known = seen[hash], known <= calls { continue }
-      guard !isUnbounded || next.callCount < Self.mostCallsOfUnbounded else { return false }
-      seen[hash] = calls
-      var frame: Frame = frame(at: next, bounds, menu)
-      // Two calls that compete for the last open place cannot be swapped.
-      if next.requests.count >= bounds.overlap { asleep.wakeStarts() }
-      frame.asleep = asleep
-      frame.steps.removeAll(where: asleep.contains)
-      if let step = frame.first?.origin?.step, asleep.contains(step) { frame.first = nil }
-      stack.append(frame)
+      open.removeAll { $0.progress != .paused }
     }
-    return true
   }
 
-  private func frame(at position: SchedulePosition, _ bounds: Bounds, _ menu: some CallMenu)
-    -> Frame
-  {
+  private func mayGoOn(until limit: Int) -> Bool {
+    runner.work < min(limit, monitor.findings.workLimit) && !monitor.findings.isOver
+  }
+
+  /// Goes on until the runner's work reaches a limit.
+  func run(until limit: Int) {
+    while progress == .paused {
+      if monitor.isDone || stack.isEmpty && begunOrigins == origins.count {
+        (progress, stack, seen) = (.finished, [], [:])
+      } else if !mayGoOn(until: limit) {
+        return
+      } else if stack.isEmpty {
+        begunOrigins += 1
+        let base: SearchState = origins[begunOrigins - 1].state
+        (stack, seen) = ([frame(at: SchedulePosition(at: base, in: scheduler.layout))], [:])
+      } else {
+        takeNextStep()
+      }
+    }
+  }
+
+  private var bounds: Bounds { origins[begunOrigins - 1].bounds }
+
+  private func takeNextStep() {
+    let (top, bounds): (Int, Bounds) = (stack.count - 1, bounds)
+    let isUnbounded: Bool = bounds.calls == SearchCoverage.Scope.unbounded
+    var reached: SchedulePosition? = stack[top].first.take()
+    if reached == nil {
+      guard let step = stack[top].steps.popFirst() else {
+        stack.removeLast()
+        return
+      }
+      reached = scheduler.take(step, at: stack[top].position)
+    }
+    guard let next = reached else { return }
+    var asleep: SleepSet = stack[top].asleep.after(stepTo: next, runner)
+    stack[top].asleep.add(stepTo: next)
+    monitor.checkRules(at: next)
+    guard !next.isDeadEnd else { return }
+    let loss: ScheduleStep? =
+      next.callCount < bounds.calls ? scheduler.lossOfAnswer(at: next) : nil
+    if let loss { stack.append(Frame(position: next, steps: [loss])) }
+    let isEnd: Bool =
+      next.callCount == bounds.calls && next.requests.isEmpty && !scheduler.layout.hasStandby
+    guard !isEnd, let open = monitor.openRules(at: next) else { return }
+    // Rows that come and go advance their sequences for ever, so a search without a bound ignores that.
+    let draws: UInt64 = isUnbounded ? 0 : UInt64(bitPattern: next.state.draws.total).scrambled
+    let hash: UInt64 =
+      next.hash(runner, areSitesAlike: scheduler.layout.areClientsAlike) &+ open &+ draws
+    let calls: Int = isUnbounded ? 0 : next.callCount
+    if let known = seen[hash], known <= calls { return }
+    guard !isUnbounded || next.callCount < Self.mostCallsOfUnbounded else {
+      return progress = .abandoned
+    }
+    seen[hash] = calls
+    var frame: Frame = frame(at: next)
+    // Two calls that compete for the last open place cannot be swapped.
+    if next.requests.count >= bounds.overlap { asleep.wakeStarts() }
+    frame.asleep = asleep
+    frame.steps.removeAll(where: asleep.contains)
+    if let step = frame.first?.origin?.step, asleep.contains(step) { frame.first = nil }
+    stack.append(frame)
+  }
+
+  private func frame(at position: SchedulePosition) -> Frame {
+    let (bounds, menu): (Bounds, any CallMenu) = (bounds, origins[begunOrigins - 1].menu)
     let callsLeft: Int = bounds.calls - position.callCount
     var steps: [ScheduleStep] = scheduler.continuations(of: position)
     var starts: [Scheduler.Start] = []
@@ -99,6 +154,7 @@ final class ScheduleSearch {
         needsRivalry: bounds.skipsSerialRuns && position.rivalry.isEmpty)
     }
     if callsLeft == 1 { starts.removeAll { !isWanted($0.step, asLastCallAt: position, bounds) } }
+    starts = random?.shuffled(starts) ?? starts
     if callsLeft == 0, position.requests.count == 1 {
       for index in steps.indices { steps[index].isWhole = true }
     }
@@ -125,10 +181,12 @@ final class ScheduleSearch {
   ) -> Bool {
     guard let call = step.call else { return true }
     let own: SearchedTransaction = call.plan.transaction
-    // A call that shares no written table with the open requests can as well run before or after them.
+    // A call that shares no written table with the open requests can as well run before or after them. Only a rule can tell, if it
+    // sees both between their transactions.
     let meetsRequest: Bool = position.requests.contains {
       own.writtenTables & $0.searched.usedTables != 0
         || $0.searched.writtenTables & own.usedTables != 0
+        || own.hasSeveralTransactions && !$0.progress.writes.isEmpty
     }
     guard
       position.requests.isEmpty || meetsRequest || call.plan.wait > .zero
@@ -149,8 +207,8 @@ final class ScheduleSearch {
     }
     let request: OpenRequest = position.requests[place]
     let state: SearchState = scheduler.state(of: request.site, in: position)
-    let content: UInt64 = state.content(of: request.searched.uses)
+    let content: UInt64 = state.rowContent(of: request.searched.uses)
     guard request.firstContent ?? content == content, !request.hasNews else { return nil }
-    return Footprint(of: request.progress, on: state, runner)
+    return Footprint(of: request, on: state, runner)
   }
 }

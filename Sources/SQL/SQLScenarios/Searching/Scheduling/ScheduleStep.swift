@@ -45,7 +45,8 @@ struct ScheduleMove {
   /// The server that its transaction names.
   var route: TransactionRoute?
   var access: StatementAccess = StatementAccess()
-  var drawsFromSequence: Bool = false
+  /// The sequences from which it has drawn.
+  var sequences: [String] = []
   /// The request after its transaction, if that has ended.
   var ended: CallProgress?
 

@@ -66,7 +66,7 @@ extension Scheduler {
       let state: SearchState = state(of: request.site, in: position)
       position.requests[place].transaction = sessions.region.begin(
         runner.timedCall(of: request.progress, on: state), client: request.number)
-      position.requests[place].firstContent = state.content(of: request.searched.uses)
+      position.requests[place].firstContent = state.rowContent(of: request.searched.uses)
     }
     while true {
       switch send(place, sessions, in: position) {
@@ -74,7 +74,7 @@ extension Scheduler {
       case .waiting, .ended: return true
       case .open(_, let access):
         guard let own = position.requests[place].transaction else { return true }
-        if isShared(access, by: request.searched) || position.move?.drawsFromSequence == true,
+        if isShared(access, by: request.searched) || position.move?.sequences.isEmpty == false,
           splits(own.call)
         {
           return true
@@ -124,8 +124,9 @@ extension Scheduler {
       &transaction, of: &position.requests[place].progress, on: state, sessions)
     position.requests[place].transaction = transaction
     position.move?.length.roundTrips += 1
-    if draws.total != state.draws.total {
-      position.move?.drawsFromSequence = true
+    if case let drawn = draws.advanced(since: state.draws), !drawn.isEmpty {
+      position.move?.sequences += drawn
+      position.requests[place].noteDraws(from: drawn, before: state.draws, after: draws)
       state = SearchState(like: state)
       state.draws = draws
       adopt(state, from: request.site, in: position)

@@ -42,10 +42,7 @@ struct SleepSet {
     guard let ended = own.move.ended else {
       return SleepSet(sleepers: others.filter { !Self.compete($0, own, runner) })
     }
-    let footprint: Footprint = Footprint(
-      of: own.move.call.plan.transaction, rows: ended.reads + ended.lastWrites.map(\.key),
-      writes: ended.lastWrites,
-      hasFailed: ended.ending == .failed, draws: own.move.drawsFromSequence, runner)
+    let footprint: Footprint = Footprint(of: ended, runner)
     return SleepSet(
       sleepers: others.filter { !$0.isWaiting && !footprint.depends(on: $0.move, runner) })
   }
@@ -68,7 +65,7 @@ struct SleepSet {
       $0.move.call.plan.transaction.observesSessions || $0.move.access.hasAdvisoryLock
     }
     if isSpecial || one.isWaiting && other.isWaiting
-      || one.move.drawsFromSequence && other.move.drawsFromSequence
+      || one.move.sequences.contains(where: other.move.sequences.contains)
     {
       return true
     }
@@ -80,12 +77,12 @@ struct SleepSet {
       user.holdsMore
         && holder.heldRows.contains { user.heldRows.contains($0) || user.readRows.contains($0) }
     }
-    let shared: UInt64 = left.changedTables & right.changedTables
-    return blocks(left, right) || blocks(right, left)
-      || shared != 0
-        && runner.tables.indices.contains {
-          shared & 1 << ($0 % 64) != 0 && runner.tables[$0].hasOtherUniqueKeys
-        }
+    // The check of a unique key waits for a new row that it finds.
+    let mayCollide: Bool =
+      left.changedTables & right.changedTables != 0
+      && (RowSearch.any(of: left.searches, finds: right.heldVersions)
+        || RowSearch.any(of: right.searches, finds: left.heldVersions))
+    return blocks(left, right) || blocks(right, left) || mayCollide
   }
 }
 

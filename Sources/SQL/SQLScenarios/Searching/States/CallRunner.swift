@@ -35,6 +35,7 @@ final class CallRunner {
   private struct Output {
     let outcome: TrialRegion.Outcome
     let writes: [Move.Write]
+    let sequences: [String]
     var readings: [CallTrace.Reading] = []
     var statements: [Int] = []
   }
@@ -68,10 +69,8 @@ final class CallRunner {
   private let sequenceStride: Int
   /// The serial numbers that each call has, at least one for each of its parameters.
   private let serialsPerCall: Int
-  /// For each transaction, the work of its scans of the initial rows.
-  private let scanWork: [Int]
   /// The most conditions that one transaction has evaluated on a serial state, and at least some.
-  private var mostEvaluations: Int = 200
+  private var mostEvaluations: Int
   private var loaded: LoadedRows = LoadedRows()
   /// The serial numbers and UUIDs that calls have got.
   private var newKeys: Set<Datum> = []
@@ -102,8 +101,9 @@ final class CallRunner {
     rulesReadRegions = scenario.invariants.contains { $0.sql.lowercased().contains("region") }
     sequenceStride = options.sequences == .interleaved ? scenario.topology.count : 1
     serialsPerCall = workload.transactions.reduce(8) { max($0, $1.parameters.count) }
-    scanWork = workload.transactions.map {
-      $0.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20
+    // A scan can be in a branch that no serial call takes.
+    mostEvaluations = workload.transactions.reduce(200) { most, transaction in
+      max(most, transaction.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20)
     }
     region = try TrialRegion(database, of: workload, options, keepsResults: !answering.isEmpty)
     work = workload.workOfLoading
@@ -177,7 +177,8 @@ final class CallRunner {
       noteWrites(of: progress)
     }
     let attempt = Attempt(
-      call: call, state: state, trace: trace, ending: progress.ending, move: move)
+      call: call, state: state, trace: trace, accesses: progress.accesses, ending: progress.ending,
+      move: move)
     reach.note(attempt)
     return attempt
   }
@@ -239,7 +240,7 @@ final class CallRunner {
     region.log.mostSteps = isReachable ? .max : mostEvaluations * Self.stepsPerEvaluation
     let outcome: TrialRegion.Outcome = region.execute(
       timed, sequences: (state.draws, own.caller.sequenceOffset, sequenceStride))
-    work += max(scanWork[timed.transaction], region.log.count / 8)
+    work += max(outcome.visitedRows, region.log.count) / 8
     var output: Output = output(of: outcome, on: state, isReachable: isReachable)
     (output.readings, output.statements) = (
       readings(in: region.log, of: own.transaction), region.log.statements
@@ -313,7 +314,8 @@ final class CallRunner {
         key: write.key, before: write.before, after: after,
         hash: ((before &+ row).scrambled &+ after.hash).scrambled)
     }
-    return Output(outcome: outcome, writes: writes)
+    return Output(
+      outcome: outcome, writes: writes, sequences: outcome.draws.advanced(since: state.draws))
   }
 
   private func absorb(_ output: Output, into progress: inout CallProgress, on state: SearchState)
@@ -325,6 +327,9 @@ final class CallRunner {
     progress.readings += output.readings
     progress.statements += output.statements
     progress.reads += output.outcome.reads
+    progress.accesses.searches += output.outcome.searches
+    progress.accesses.sequences += output.sequences
+    progress.accesses.writes += output.writes
     progress.ending =
       execution.failure == nil ? .committed : execution.isRefusal ? .refused : .failed
     (progress.results, progress.count) = (execution.results, progress.count + 1)
@@ -351,9 +356,7 @@ final class CallRunner {
   }
 
   private func note(_ outcome: TrialRegion.Outcome, on state: SearchState, isReachable: Bool) {
-    if isReachable {
-      mostEvaluations = max(mostEvaluations, region.log.count, scanWork.max() ?? 0)
-    }
+    if isReachable { mostEvaluations = max(mostEvaluations, region.log.count) }
     // A jump can lead to numbers that the engine cannot hold. A call that never ends breaks no rule.
     if state.jump == nil, isReachable || !outcome.isOutOfSteps {
       limit = limit ?? outcome.limit
@@ -408,7 +411,8 @@ final class CallRunner {
 
   /// Whether a row has a primary key that only its own call can have, and no other unique key.
   func hasOnlyNewKey(_ key: Key) -> Bool {
-    !tables[initialRow(key).table].hasOtherUniqueKeys && isNewKey(region.primaryKey(of: key))
+    let table: SQLTable = tables[initialRow(key).table]
+    return table.uniques.isEmpty && table.exclusions.isEmpty && isNewKey(region.primaryKey(of: key))
   }
 
   func initialRow(_ key: Key) -> RowImage { region.rows.initial[Int(key)] }

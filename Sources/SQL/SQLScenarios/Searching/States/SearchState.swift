@@ -109,8 +109,10 @@ final class SearchState {
       digest.mix(sequence.value.start &+ sequence.value.count)
       return sum &+ digest.short.scrambled
     }
-    return tables.reduce(sequences) { $0 &+ exactHashes[$1] }
+    return sequences &+ rowContent(of: tables)
   }
+
+  func rowContent(of tables: Set<Int>) -> UInt64 { tables.reduce(0) { $0 &+ exactHashes[$1] } }
 
   func wait(until total: Duration) {
     // The clock would overflow after 292 years.
@@ -142,6 +144,11 @@ final class SearchState {
 extension TrialRegion.Draws {
   /// The number of values that all sequences have issued.
   var total: Int64 { values.reduce(0) { $0 &+ $1.count } }
+
+  /// Returns the sequences that have changed since an earlier state.
+  func advanced(since earlier: TrialRegion.Draws) -> [String] {
+    compactMap { name, own in earlier[name].map { $0 == own } == true ? nil : name }
+  }
 }
 
 /// The rows that a database holds, so that a jump to another state loads only the difference.

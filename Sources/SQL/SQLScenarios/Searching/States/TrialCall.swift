@@ -70,6 +70,15 @@ struct TrialCall {
   }
 }
 
+/// What the transactions of a call have used, besides the keys of rows.
+struct CallAccesses {
+  var searches: [RowSearch] = []
+  /// The sequences from which they have drawn, also before a rollback.
+  var sequences: [String] = []
+  /// A row is here once for each transaction that has written it.
+  var writes: [Move.Write] = []
+}
+
 /// A call between the transactions of its request, with what they have done.
 struct CallProgress {
   let call: TrialCall
@@ -78,6 +87,7 @@ struct CallProgress {
   var readings: [CallTrace.Reading] = []
   var statements: [Int] = []
   var reads: [Key] = []
+  var accesses: CallAccesses = CallAccesses()
   var writes: [Move.Write] = []
   /// The writes of its last transaction, and the other rows that certification checks for it.
   var lastWrites: [Move.Write] = []
@@ -164,6 +174,7 @@ struct Attempt {
   let call: TrialCall
   let state: SearchState
   let trace: CallTrace
+  let accesses: CallAccesses
   let ending: Ending
   /// Nil unless it committed with an effect. A request can do that and then fail.
   let move: Move?

@@ -1,0 +1,18 @@
+// A search of a table other than by its primary key. It tells the search for conflicts which writes could change a call's result.
+
+import Histories
+import Simulation
+
+/// The rows of a table that have some values. Without columns, those are all of its rows.
+package struct RowSearch {
+  let table: Int
+  var terms: [(column: Int, value: Datum)] = []
+
+  private func finds(_ row: RowImage) -> Bool {
+    row.table == table && row.exists && terms.allSatisfy { row.values[$0.column] == $0.value }
+  }
+
+  package static func any(of searches: [RowSearch], finds rows: [RowImage]) -> Bool {
+    rows.contains { row in searches.contains { $0.finds(row) } }
+  }
+}
