@@ -19,7 +19,7 @@ final class TrialReplays: TrialJudge {
 
   /// The rows that a run may process to check one rule before the end. The merge of the sides is
   /// mostly the final state.
-  private static let stateBudget: Int = 4_000
+  static let stateBudget: Int = 4_000
   /// The work of starting and checking a run, in the units of the search in memory.
   private static let workOfRun: Int = 700
 
@@ -242,12 +242,9 @@ final class TrialReplays: TrialJudge {
       let script: TrialScript = TrialScript(trial, setup, setups)
       let run: Run = try Runner.run(scenario(script), seed: base.seed, options).run
       work += Self.workOfRun + run.events / 2 + (base.tableWorkload?.workOfLoading ?? 0)
-      // Survivors that have no quorum or no primary need not converge.
-      let isStuck: Bool = run.brokenAssumptions.contains(.stuckSurvivors)
-      let unjudged: [String] = trial.unjudged + (isStuck ? [Guarantee.converged.rawValue] : [])
       for check in run.checks
       where (check.isRule || checks.contains(check.name) || check.isOfErrors)
-        && !unjudged.contains(check.name)
+        && !trial.unjudged.contains(check.name) && !run.excuses(check.name)
       {
         if check.verdict.reading?.course == .unmetAtStart {
           goals.insert(check.name)
@@ -325,6 +322,11 @@ extension Check {
 }
 
 extension Run {
+  /// Survivors that have no quorum or no primary need not converge.
+  func excuses(_ rule: String) -> Bool {
+    rule == Guarantee.converged.rawValue && brokenAssumptions.contains(.stuckSurvivors)
+  }
+
   /// The rules that the run broke, without those that the initial data already broke.
   var brokenRules: [Check] {
     checks.filter { $0.isRule && $0.verdict.validity == .violated && !$0.isBrokenByInitialData }

@@ -6,20 +6,28 @@ import Checking
 import ScenarioFile
 
 extension ChangedDesigns {
-  /// Whether the changed design breaks no rule in its run. A run is much cheaper than `verifiedFix(_:)`.
-  func holdsInRun(_ changes: [DesignChange]) -> Bool {
-    guard case .success(let design) = test(changes) else { return false }
+  /// Whether neither a known conflict nor a run refutes some changes. That is much cheaper than `verifiedFix(_:)`.
+  func mayBeFix(_ changes: [DesignChange]) -> Bool {
+    guard knownConflict(with: changes) == nil, case .success(let design) = test(changes) else {
+      return false
+    }
     return design.run.reasonToReject(asFixOf: brokenRun) == nil
   }
 
   /// Returns the changes as a fix if they pass a run, and then the search for conflicts or runs with other seeds.
   func verifiedFix(_ changes: [DesignChange]) -> Result<Remedy, Rejection> {
-    test(changes).flatMap { design in
-      let runFailure: String? = design.run.reasonToReject(asFixOf: brokenRun)
-      if let reason = runFailure ?? design.searchUntilFirstConflict.reasonToReject {
+    if let conflict = knownConflict(with: changes) {
+      tested.budget.noteTried(changes)
+      return .failure(Rejection(changes, because: conflict.reasonToReject))
+    }
+    return test(changes).flatMap { design in
+      if let reason = design.run.reasonToReject(asFixOf: brokenRun) {
         return .failure(Rejection(changes, because: reason))
       }
-      let search = recordIfRefused(design.searchUntilFirstConflict, of: changes)
+      let search: ConflictSearch? = result(of: design.searchUntilFirstConflict, with: changes)
+      if let reason = design.searchUntilFirstConflict.reasonToReject {
+        return .failure(Rejection(changes, because: reason))
+      }
       // If the original violation came from a search for conflicts, a passing run cannot confirm the fix.
       let needsSearch: Bool = !brokenRun.conflicts.isEmpty
       if needsSearch, search == nil {
@@ -54,7 +62,7 @@ extension ChangedDesigns {
   /// Returns the changed design's search until its first conflict, or nil if the design cannot run or be searched.
   func searchUntilFirstConflict(with changes: [DesignChange]) -> ConflictSearch? {
     guard case .success(let design) = test(changes) else { return nil }
-    return recordIfRefused(design.searchUntilFirstConflict, of: changes)
+    return result(of: design.searchUntilFirstConflict, with: changes)
   }
 
   /// Whether the search finds a conflict in the unchanged design for every broken rule.
@@ -63,7 +71,7 @@ extension ChangedDesigns {
   private var searchFindsBrokenRules: Bool {
     guard case .success(let unchanged) = test([]) else { return false }
     let rules: [String] = brokenRun.brokenRules.map(\.name)
-    let search = recordIfRefused(unchanged.search(forConflictsOf: rules), of: [])
+    let search = result(of: unchanged.search(forConflictsOf: rules), with: [])
     return rules.allSatisfy { search?.verdict(on: $0) == .violated }
   }
 
@@ -84,7 +92,7 @@ extension ChangedDesigns {
     }
     guard case .success(let design) = test(changes) else { return [] }
     var names: [String] = []
-    if let search = recordIfRefused(design.allConflicts, of: changes) {
+    if let search = result(of: design.allConflicts, with: changes) {
       names += search.pairs.flatMap(\.transactions)
       names += search.gaps.filter { $0.kind == .guardNotReached }.compactMap(\.transaction)
     }
@@ -97,18 +105,6 @@ extension ChangedDesigns {
       (0..<anomaly.operations.count).compactMap {
         run.sql?.transaction(in: anomaly.operations.origin(of: $0))
       }
-    }
-  }
-
-  /// Returns the result of a search. If the search was refused, records the reason and returns nil.
-  private func recordIfRefused(_ search: TestedDesign.Search, of changes: [DesignChange])
-    -> ConflictSearch?
-  {
-    switch search {
-    case .success(let result): return result
-    case .failure(let refusal):
-      record(refusal, of: changes)
-      return nil
     }
   }
 }

@@ -25,6 +25,7 @@ final class ChangedDesigns {
   let tested: TestedDesigns
   /// The changes whose derivation, run or search failed.
   private(set) var failures: [Rejection] = []
+  private var known: KnownConflicts = KnownConflicts()
   private var versions: [[DesignChange]: Version] = [:]
 
   init(of design: Scenario, after brokenRun: Run, _ tested: TestedDesigns) {
@@ -55,6 +56,27 @@ final class ChangedDesigns {
   func alreadyTested(_ changes: [DesignChange]) -> TestedDesign? {
     guard let version = try? version(with: changes) else { return nil }
     return tested[version.identity]
+  }
+
+  /// Returns a conflict of another version that still occurs after some changes.
+  func knownConflict(
+    with changes: [DesignChange], where isWanted: (ConflictSearch.Conflict) -> Bool = { _ in true }
+  ) -> ConflictSearch.Conflict? {
+    guard !changes.isEmpty, !tested.isInterrupted(), let version = try? version(with: changes)
+    else { return nil }
+    return known.first(in: version.scenario, version.identity, where: isWanted)
+  }
+
+  /// Remembers the conflicts of a search, and returns it. If the search was refused, records the reason and returns nil.
+  func result(of search: TestedDesign.Search, with changes: [DesignChange]) -> ConflictSearch? {
+    switch search {
+    case .success(let result):
+      known.add(result)
+      return result
+    case .failure(let refusal):
+      record(refusal, of: changes)
+      return nil
+    }
   }
 
   /// Adds a failed derivation, run or search to `failures`, and returns the new entry.
@@ -100,7 +122,7 @@ final class ChangedDesigns {
   private func untestedScenario(with changes: [DesignChange]) -> Scenario? {
     guard !changes.isEmpty, let version = try? version(with: changes) else { return nil }
     let hasResult: Bool = tested[version.identity] != nil || version.parallelTest != nil
-    return hasResult ? nil : version.scenario
+    return hasResult || knownConflict(with: changes) != nil ? nil : version.scenario
   }
 
   private func version(with changes: [DesignChange]) throws(ScenarioError) -> Version {

@@ -2,7 +2,6 @@
 
 import Analysis
 import Checking
-import Running
 import ScenarioFile
 import Simulation
 
@@ -83,13 +82,7 @@ private struct Counters {
     guard !columns.isEmpty, proposals.acceptedCounters(among: columns) == columns else {
       return false
     }
-    var options: RunOptions = .forSearching
-    options.checksOnlyRequired = true
-    let script: Scenario = try scenario.changed(
-      by: conflict.overrides + proposals.addingCounters(columns).texts)
-    return try !Runner.run(script, seed: scenario.seed, options).run.checks.contains {
-      $0.name == conflict.check && $0.verdict.validity == .violated
-    }
+    return try !conflict.occurs(in: scenario.applying(proposals.addingCounters(columns)))
   }
 }
 

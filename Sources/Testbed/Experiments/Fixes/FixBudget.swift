@@ -13,7 +13,7 @@ final class FixBudget {
   /// For a call's own work, and for the checks of the states that it leaves in the regions.
   private static let workPerCall: Int = 20
 
-  /// The changes of the present design that have run.
+  /// The changes of the present design that have been tested.
   private(set) var tried: [[DesignChange]] = []
   private(set) var isExhausted: Bool = false
   /// The work of one run of the present design.
@@ -45,8 +45,12 @@ final class FixBudget {
     guard !isExhausted else { return false }
     if isLong { whenLong?(tried.count) }
     spend(workOfRun)
-    tried.append(changes)
+    noteTried(changes)
     return true
+  }
+
+  func noteTried(_ changes: [DesignChange]) {
+    if !tried.contains(changes) { tried.append(changes) }
   }
 
   func spend(onSearch work: Int) {

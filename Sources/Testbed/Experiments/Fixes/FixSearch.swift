@@ -36,7 +36,7 @@ package struct FixSearch: Sendable {
   package internal(set) var obstacle: Rejection?
   /// The changes whose derivation, run or search failed, in the order in which they were tried.
   package internal(set) var failures: [Rejection] = []
-  /// The changes that ran, if the broken rules have no fix.
+  /// The changes that were tested, if the broken rules have no fix.
   package internal(set) var tried: [[DesignChange]] = []
   /// For a race in a Swift function, a change that could not be tested.
   package internal(set) var untestedAdvice: String?

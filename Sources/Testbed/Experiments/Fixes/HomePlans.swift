@@ -40,8 +40,10 @@ struct HomePlans {
   /// Returns a plan for each way to choose one key parameter of every conflicting transaction.
   private func plansByParameter(extending base: FixPlan) -> [FixPlan] {
     var plans: [FixPlan] = [base]
-    for transaction in designs.conflictingTransactions(with: base.changes) {
-      let parameters: [String] = designs.keyParameters(of: transaction, with: base.changes)
+    // No isolation level affects the conflicts between regions, and the design without one has been searched already.
+    let searched: [DesignChange] = base.with(options: []).changes
+    for transaction in designs.conflictingTransactions(with: searched) {
+      let parameters: [String] = designs.keyParameters(of: transaction, with: searched)
       guard !parameters.isEmpty else { continue }
       let combinations: [FixPlan] = plans.flatMap { partial in
         parameters.map { parameter in

@@ -10,7 +10,7 @@ struct PlanMinimizer {
 
   /// Returns the smallest form of a plan with its fix, or nil if the whole plan is no fix.
   func minimize(_ plan: FixPlan) -> (plan: FixPlan, remedy: Remedy)? {
-    if let reduced = reducingCounters(of: plan) { return minimize(reduced) }
+    if let reduced = reducedInOneStep(plan) { return minimize(reduced) }
     guard let whole = remedy(plan) else { return nil }
     let smaller: FixPlan? = firstResult(among: plan.smallerPlans) { candidate in
       let hasSameEvidence: Bool =
@@ -47,30 +47,33 @@ struct PlanMinimizer {
     return try? test(plan).get()
   }
 
-  private func holdsInRun(_ plan: FixPlan) -> Bool {
-    plan.areAllCountersAccepted && designs.holdsInRun(plan.changes)
+  private func mayBeFix(_ plan: FixPlan) -> Bool {
+    !plan.changes.isEmpty && plan.areAllCountersAccepted && designs.mayBeFix(plan.changes)
   }
 
-  /// Returns the plan with fewer counters, if that plan is a fix with no less evidence.
+  /// Returns the plan without the parts that cheap tests can spare, if that is a fix with no less evidence.
   ///
-  /// Cheap runs select the counters, which saves a search for conflicts for each of them.
-  private func reducingCounters(of plan: FixPlan) -> FixPlan? {
-    guard plan.counters.count > 1, holdsInRun(plan) else { return nil }
-    let reduced: FixPlan = withCountersThatRunsNeed(plan)
-    guard reduced.counters != plan.counters, let fix = remedy(reduced) else { return nil }
-    let losesEvidence: Bool = !fix.isConfirmedBySearch && remedy(plan)?.isConfirmedBySearch == true
-    return losesEvidence ? nil : reduced
+  /// That saves a whole search for each part. If the search finds a conflict, the next attempt retains the part that prevents it.
+  private func reducedInOneStep(_ whole: FixPlan) -> FixPlan? {
+    var tried: [[DesignChange]] = [whole.changes]
+    while mayBeFix(whole), case let plan = withoutSpareParts(whole), !tried.contains(plan.changes) {
+      tried.append(plan.changes)
+      guard let fix = remedy(plan) else { continue }
+      let losesEvidence: Bool =
+        !fix.isConfirmedBySearch && remedy(whole)?.isConfirmedBySearch == true
+      return losesEvidence ? nil : plan
+    }
+    return nil
   }
 
-  /// Removes each counter without which the run still passes. Starts from the counters that invariants name, if they suffice.
-  private func withCountersThatRunsNeed(_ whole: FixPlan) -> FixPlan {
+  /// Removes each part without which the plan may still be a fix. Starts from the counters that invariants name, if they suffice.
+  private func withoutSpareParts(_ whole: FixPlan) -> FixPlan {
     var plan: FixPlan = whole
     plan.counters = whole.counters.filter(isNamedByInvariant)
-    if !holdsInRun(plan) { plan = whole }
-    for counter in plan.counters {
-      var smaller: FixPlan = plan
-      smaller.counters.removeAll { $0 == counter }
-      if holdsInRun(smaller) { plan = smaller }
+    if !mayBeFix(plan) { plan = whole }
+    var part: Int = 0
+    while part < plan.smallerPlans.count {
+      if mayBeFix(plan.smallerPlans[part]) { plan = plan.smallerPlans[part] } else { part += 1 }
     }
     return plan
   }

@@ -21,6 +21,7 @@ final class PlanRepairs {
   /// Returns the plan with a repair of its remaining races, or nil if it has none or no repair removes them.
   func completing(_ plan: FixPlan) -> FixPlan? {
     guard let workload, plan.areAllCountersAccepted,
+      designs.knownConflict(with: plan.changes, where: { !$0.canBeRepairedInSQL }) == nil,
       let search = designs.searchUntilFirstConflict(with: plan.changes),
       let conflict = search.conflicts.first, conflict.canBeRepairedInSQL,
       !unrepaired.contains(where: { $0.conflict.isSameRace(as: conflict) })

@@ -31,13 +31,15 @@ extension Check {
   }
 }
 
+extension ConflictSearch.Conflict {
+  var reasonToReject: String { "\"\(check)\" still breaks \(condition)" }
+}
+
 extension TestedDesign.Search {
   /// The reason why the searched design is no fix. Nil if the search found no such reason, or was refused.
   var reasonToReject: String? {
     guard case .success(let search) = self else { return nil }
-    if let conflict = search.conflicts.first {
-      return "\"\(conflict.check)\" still breaks \(conflict.condition)"
-    }
+    if let conflict = search.conflicts.first { return conflict.reasonToReject }
     // A guard is a condition, such as `ABORT IF`, that protects a rule.
     let missedGuard: Bool = search.gaps.contains { $0.kind == .guardNotReached }
     guard missedGuard else { return nil }
