@@ -5,6 +5,7 @@ usage: bare_sqlite.py TOOL [COMMIT]
 With a commit, that release is built and measured too. Needs `cc` and the shell `sqlite3`.
 """
 
+import itertools
 import statistics
 import subprocess
 import sys
@@ -18,16 +19,23 @@ ROUNDS = 5
 RATE = 200
 SECONDS = (10, 50)
 ROWS = 100_000
+# With few accounts, transfers that run statement by statement spend most of the run in deadlocks.
+ACCOUNTS = 1_000
+DESIGNS = {
+    "async-primary": "{kind: async-primary}",
+    "crdt": "{kind: crdt, delta-columns: [accounts.balance]}",
+    "raft": "{kind: raft}",
+}
 TRANSFERS = f"""
 regions: [r0, r1, r2]
 network: {{latency: 40ms}}
-strategy: {{kind: crdt, delta-columns: [accounts.balance]}}
+strategy: {{kind: async-primary}}
 workload:
   kind: sql
   clients-per-region: 20
   rate: {RATE}/s
   schema: CREATE TABLE accounts (id integer PRIMARY KEY, balance integer NOT NULL)
-  data: INSERT INTO accounts VALUES {", ".join(f"({n}, 1000000)" for n in range(1, 9))}
+  data: INSERT INTO accounts VALUES {", ".join(f"({n}, 1000000)" for n in range(1, ACCOUNTS + 1))}
   transactions:
     - name: transfer
       params:
@@ -68,8 +76,9 @@ def transfers(tools: dict[str, Path], scratch: Path) -> None:
     count = RATE * (SECONDS[1] - SECONDS[0])
     limit = medians([[str(bare), str(10 * count)]])[0][0] / (10 * count)
     print(f"a transfer in three regions; bare SQLite: {limit * 1e6:.0f} us")
-    for dialect in ("sqlite", "postgresql"):
-        options = ["--jobs", "1", "--format", "json", f"--set=workload.dialect={dialect}"]
+    for dialect, design in itertools.product(("sqlite", "postgresql"), DESIGNS):
+        settings = [f"--set=workload.dialect={dialect}", f"--set=strategy={DESIGNS[design]}"]
+        options = ["--jobs", "1", "--format", "json", *settings]
         times = medians(
             [
                 [str(tool), "run", str(scenario), *options, f"--set=duration={seconds}s"]
@@ -79,7 +88,8 @@ def transfers(tools: dict[str, Path], scratch: Path) -> None:
         )
         for name, short, long in zip(tools, times[::2], times[1::2], strict=True):
             each = (long[0] - short[0]) / count
-            print(f"  {name}, {dialect}: {each * 1e6:.0f} us, {each / limit:.1f} times that")
+            case = f"{name}, {dialect}, {design}"
+            print(f"  {case}: {each * 1e6:.0f} us, {each / limit:.1f} times that")
 
 
 def loading(tools: dict[str, Path], scratch: Path) -> None:

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { REGIONS = 3, ACCOUNTS = 8 };
+enum { REGIONS = 3, ACCOUNTS = 1000 };
 enum { BEGIN, DEBIT, CREDIT, COMMIT, STATEMENTS };
 
 static const char *const texts[STATEMENTS] = {
@@ -42,7 +42,7 @@ int main(int count, char **arguments) {
     require(sqlite3_exec(database,
                          "CREATE TABLE accounts (id integer PRIMARY KEY, balance integer NOT NULL);"
                          "WITH RECURSIVE ids(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids "
-                         "WHERE id < 8) INSERT INTO accounts SELECT id, 1000000 FROM ids",
+                         "WHERE id < 1000) INSERT INTO accounts SELECT id, 1000000 FROM ids",
                          NULL, NULL, NULL) == SQLITE_OK);
     for (int kind = 0; kind < STATEMENTS; kind++) {
       require(sqlite3_prepare_v2(database, texts[kind], -1, &statements[region][kind], NULL) ==

@@ -122,6 +122,7 @@ bench: build live-servers
 	cd Benchmarks && $(SWIFT) run -c release benchmarks
 	python3 Benchmarks/against_release.py $(TOOL) $(LAST_RELEASE)
 	python3 -B Benchmarks/bare_sqlite.py $(TOOL) $(LAST_RELEASE)
+	python3 -B Benchmarks/realistic.py $(TOOL)
 	python3 -B Benchmarks/scaling.py $(TOOL)
 	python3 Benchmarks/long_run.py $(TOOL)
 	python3 Benchmarks/decision.py $(TOOL) scenarios/architectures/*.yaml $(wildcard ../shared/cases/designs/payments.yaml)

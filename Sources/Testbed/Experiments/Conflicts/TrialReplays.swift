@@ -241,7 +241,7 @@ final class TrialReplays: TrialJudge {
     do {
       let script: TrialScript = TrialScript(trial, setup, setups)
       let run: Run = try Runner.run(scenario(script), seed: base.seed, options).run
-      work += Self.workOfRun + run.events / 2 + (base.tableWorkload?.workOfLoading ?? 0)
+      work += Self.workOfRun + run.events / 2
       for check in run.checks
       where (check.isRule || checks.contains(check.name) || check.isOfErrors)
         && !trial.unjudged.contains(check.name) && !run.excuses(check.name)

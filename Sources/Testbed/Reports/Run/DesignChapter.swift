@@ -63,7 +63,7 @@ struct DesignChapter {
       let title: String = sentence ?? "\(run.designName) broke \"\(featured.check.name)\"."
       account = [.group(title, explanation(of: featured, omitsConclusion: sentence != nil))]
     } else if let conflict = run.conflicts.first {
-      account = [script(of: conflict)]
+      account = script(of: conflict)
     } else {
       account = worst.map { [.paragraph($0.sentence)] } ?? []
     }
@@ -80,10 +80,12 @@ struct DesignChapter {
     ]
   }
 
-  private func script(of conflict: ReplayedConflict) -> Document.Block {
-    .group(
-      "\(run.designName): this run missed it, but \(ConflictReport.sentence(conflict))",
-      [.code(ConflictReport.script(of: conflict, width: width - 4))])
+  /// The sentence is a block of its own, so that it stays on a screen that has no room for the script.
+  private func script(of conflict: ReplayedConflict) -> [Document.Block] {
+    [
+      .paragraph("\(run.designName): this run missed it, but \(ConflictReport.sentence(conflict))"),
+      .group("", [.code(ConflictReport.script(of: conflict, width: width - 4))]),
+    ]
   }
 
   /// - Parameter omitsConclusion: Whether the sentence above already has the counterexample's last one.
@@ -128,7 +130,7 @@ struct DesignChapter {
         explanation(of: $0, omitsConclusion: false) + [interleaving(of: $0)])
     }
     let conflicts: [Document.Block] = run.conflicts.dropFirst(hasStory && shown == nil ? 1 : 0)
-      .map(script)
+      .flatMap(script)
     // The terminal gets a node's last input and its stack trace on stderr.
     let traces: [Document.Block] = run.complaints.map { $0.parts(separatedBy: "\n") }
       .filter { $0.count > 1 }.map { .code($0.dropFirst().map { Escape.terminal($0) }) }

@@ -15,6 +15,8 @@ extension ScoreTable {
   /// How far a table is narrowed to fit the terminal.
   private enum Layout {
     case wide
+    /// The headings are narrow, apart from the names of rules.
+    case wideRules
     /// A heading is only as wide as its cells, or as its longest word.
     case narrowHeadings
     /// The names of the designs are narrow too.
@@ -60,7 +62,7 @@ extension ScoreTable {
       forms(.full), forms(.brief), forms(.terse), forms(.brief, omitted: held),
       forms(.terse, omitted: held), forms(.terse, omitted: held, joined: others),
     ]
-    return [Layout.wide, .narrowHeadings].map { Form(columns: columns, layout: $0) }
+    return [Layout.wide, .wideRules, .narrowHeadings].map { Form(columns: columns, layout: $0) }
       + narrower.joined()
   }
 
@@ -74,7 +76,7 @@ extension ScoreTable {
       }
       return TextTable.lines(texts).allSatisfy { $0.terminalWidth <= width }
     }
-    let candidates: [Form] = style.showsDetails ? Array(forms.prefix(2)) : forms
+    let candidates: [Form] = style.showsDetails ? Array(forms.prefix(3)) : forms
     let chosen: [Form] =
       candidates.first(where: fits).map { [$0] }
       ?? [dataColumns(.full), serviceColumns(.full) + [throughput]].map { columns in
@@ -106,15 +108,16 @@ extension ScoreTable {
       }
     }
     let headings: [[String]] = zip(columns, cells).map { column, cells in
+      let isWide: Bool = layout == .wide || layout == .wideRules && ruleNames.contains(column.title)
       // A narrow heading can also break after a hyphen.
-      let breaksNames: Bool = layout != .wide && !column.title.contains(" ")
+      let breaksNames: Bool = !isWide && !column.title.contains(" ")
       let title: String =
         breaksNames
         ? column.title.oneLine.parts(separatedBy: "-").joined(separator: "- ")
         : column.title.oneLine
       let word: Int =
         title.isEmpty ? 1 : title.parts(separatedBy: " ").map { $0.terminalWidth }.max() ?? 1
-      let least: Int = layout == .wide ? Self.headingWidth : min(word, Self.headingWidth)
+      let least: Int = isWide ? Self.headingWidth : min(word, Self.headingWidth)
       let widest: Int = cells.joined().map { $0.text.terminalWidth }.reduce(least, max)
       return TextTable.broken(title, width: widest).map {
         breaksNames ? $0.replacing("- ", with: "-") : $0

@@ -21,6 +21,7 @@ package struct ConflictReport {
   fileprivate static let mostStatements: Int = 10
   /// With more transactions, only the details have the table of their pairs.
   private static let mostInTable: Int = 4
+  private static let mostNamed: Int = 10
 
   package init(
     _ search: ConflictSearch, counters: CounterAdvice? = nil, file: String, words: [String]
@@ -49,13 +50,16 @@ package struct ConflictReport {
         scenario.variant.map { "\($0): \(sentences)" } ?? sentences,
         order.isEmpty ? [script] : [.statements(order)] + (style.showsDetails ? [script] : []))
     }
+    let hasTable: Bool = search.transactions.count <= Self.mostInTable || style.showsDetails
+    let names: String = Phrase.list(search.transactions, most: Self.mostNamed)
+    let covered: [String] = hasTable ? [] : ["The search covered \(names)."]
     var design = SearchedDesign(
       name: name, verdict: search.verdict,
       scope:
         "a search for conflicts among \(Phrase.count(search.transactions.count, "transaction"))",
       result: result, counterexamples: examples, replay: search.conflicts.first.flatMap(replay),
-      coverage: verdictSentences + functions.suffix(1))
-    design.table = search.transactions.count <= Self.mostInTable || style.showsDetails ? table : nil
+      coverage: covered + verdictSentences + functions.suffix(1))
+    design.table = hasTable ? table : nil
     design.advice = advice + (search.pairs.isEmpty ? [] : gaps)
     design.details = [
       .list(readers + reach + Array(functions.dropLast())),
@@ -195,11 +199,14 @@ package struct ConflictReport {
     guard let first = all.firstIndex(where: { resumed.contains($0.call) }) else { return [] }
     let shown: [Int] =
       showsAll ? Array(first..<all.count) : all.mostTellingPositions(from: first)
-    return shown.flatMap { index -> [String] in
-      let text: String = line(of: all[index], isWhole: showsAll)
-      let isBeforeGap: Bool = index + 1 < all.count && !shown.contains(index + 1)
-      return [text.oneLine] + (isBeforeGap ? ["..."] : [])
-    }
+    let earlier: Int = all[..<first].map(\.call).distinct.count
+    let lead: [String] = earlier > 0 ? ["After \(Phrase.count(earlier, "earlier call")):"] : []
+    return lead
+      + shown.flatMap { index -> [String] in
+        let text: String = line(of: all[index], isWhole: showsAll)
+        let isBeforeGap: Bool = index + 1 < all.count && !shown.contains(index + 1)
+        return [text.oneLine] + (isBeforeGap ? ["..."] : [])
+      }
   }
 
   /// Unless it is whole, the statement and its result take one line.

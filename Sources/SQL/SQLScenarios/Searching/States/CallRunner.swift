@@ -80,7 +80,6 @@ final class CallRunner {
 
   /// The engine for open transactions. It is nil, and the search has a gap, if the rows cannot be loaded into it.
   private(set) lazy var sessions: SearchSessions? = {
-    work += workload.workOfLoading
     do { return SearchSessions(try TrialRegion(beside: region, of: workload)) } catch {
       limit = limit ?? "the rows cannot be loaded: \(error)"
       return nil
@@ -106,7 +105,8 @@ final class CallRunner {
       max(most, transaction.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20)
     }
     region = try TrialRegion(database, of: workload, options, keepsResults: !answering.isEmpty)
-    work = workload.workOfLoading
+    // The functions of earlier searches do not count.
+    work = 0
   }
 
   var initialState: SearchState { SearchState(tables: tables.count) }

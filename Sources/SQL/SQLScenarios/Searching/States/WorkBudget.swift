@@ -31,8 +31,9 @@ struct WorkBudget {
   /// - Parameter mostWork: The work that a short search has for the group.
   init(for group: [SearchedTransaction], mostWork: Int, _ runner: CallRunner, _ findings: Findings)
   {
-    // Without a rule, the search only looks for errors.
-    let usual: Int = Self.workPerTransaction * (group.count + 2) / (findings.rules.isEmpty ? 10 : 1)
+    // A transaction alone races with itself. Without a rule, the search only looks for errors.
+    let size: Int = max(2, group.count) + 2
+    let usual: Int = Self.workPerTransaction * size / (findings.rules.isEmpty ? 10 : 1)
     sample = min(usual, mostWork / Part.hunt.rawValue / 4)
     (self.runner, self.findings) = (runner, findings)
   }
