@@ -196,8 +196,9 @@ import Testing
       "workload.transactions.0.sql='INSERT INTO tickets VALUES (:id, :seat)'"
     ])
     #expect(search.remedy == nil)
-    #expect(text.contains("even with --set 'strategy={kind: raft}', \"once\" is broken"))
-    #expect(FixReport(search, after: run)?.json.line.contains("is broken") == true)
+    let reason = "still breaks after book, even if no two transactions overlap"
+    #expect(text.contains("even with --set 'strategy={kind: raft}', \"once\" \(reason)"))
+    #expect(FixReport(search, after: run)?.json.line.contains(reason) == true)
   }
 
   @Test func aRuleWithoutSQLSaysWhyItHasNoFix() throws {
