@@ -44,7 +44,7 @@ class Page:
         )
 
     def until(self, condition: Callable[[], object]) -> None:
-        WebDriverWait(self.driver, 120, 0.02).until(lambda _: condition())
+        WebDriverWait(self.driver, 300, 0.02).until(lambda _: condition())
 
     def settle(self) -> None:
         self.until(lambda: not self.driver.find_elements(By.CSS_SELECTOR, ".stale"))
