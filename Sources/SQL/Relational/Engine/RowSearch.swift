@@ -3,7 +3,7 @@
 import Histories
 import Simulation
 
-/// The rows of a table that have some values. Without columns, those are all of its rows.
+/// Selects the rows of a table that have the given values. A search without terms selects every row.
 package struct RowSearch {
   let table: Int
   var terms: [(column: Int, value: Datum)] = []

@@ -113,7 +113,7 @@ package final class TrialRegion {
       sequences.draws, offset: Int64(sequences.offset), stride: Int64(sequences.stride))
     let earlierSteps: Int = engine.cache.sandbox.totalSteps
     var execution: Execution = engine.execute(call)
-    // The first increase of the total can be due to the steps of earlier calls.
+    // SQLite reports its steps in batches, and the first batch can include steps of earlier calls.
     let steps: Int = max(0, engine.cache.sandbox.totalSteps - earlierSteps - Sandbox.stepsPerCheck)
     if engine.run.options.transactions?.control == .optimistic {
       execution.validatedRows += engine.loggedLocks

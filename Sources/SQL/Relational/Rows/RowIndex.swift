@@ -8,7 +8,7 @@ import Simulation
 final class RowIndex {
   /// A search that finds more rows is left to SQLite.
   static let mostRowsOfValue: Int = 256
-  /// It forgets all searches once they have so many rows.
+  /// The index is emptied when it holds more than this number of rows.
   private static let mostRows: Int = 50_000
 
   let columns: [Int]

@@ -43,8 +43,8 @@ struct ScopeSearch {
     addGap("the search ran out of work before it had tried each schedule of two calls")
   }
 
-  /// Gives each larger scope the work to finish if that is likely to be enough, and otherwise a little. Once a rule has a conflict,
-  /// no scope is a promise.
+  /// A scope that is likely to finish gets its full budget, and any other gets only an attempt. After a conflict, the search cannot
+  /// pass, so each scope gets only an attempt.
   mutating func searchLargerScopes() {
     for scope in Self.largerScopes where !unfinished.contains(where: scope.includes) {
       guard let pass = pass(forOpen: scope) else { continue }

@@ -1,7 +1,7 @@
 // The work that each part of one group's search gets. No bound of the search depends on a clock.
 
 struct WorkBudget {
-  /// A part of the search, with its work in samples.
+  /// A part of the search. Its raw value is its work, as a multiple of the work of `sample`.
   enum Part: Int {
     /// Serial calls that never come to an end by themselves.
     case sample = 1
@@ -31,7 +31,7 @@ struct WorkBudget {
   /// - Parameter mostWork: The work that a short search has for the group.
   init(for group: [SearchedTransaction], mostWork: Int, _ runner: CallRunner, _ findings: Findings)
   {
-    // A transaction alone races with itself. Without a rule, the search only looks for errors.
+    // A single transaction counts as two, because it races with itself. A search without rules only looks for errors, and gets less.
     let size: Int = max(2, group.count) + 2
     let usual: Int = Self.workPerTransaction * size / (findings.rules.isEmpty ? 10 : 1)
     sample = min(usual, mostWork / Part.hunt.rawValue / 4)
