@@ -117,12 +117,12 @@ lint:
 format:
 	$(SWIFT) format --in-place --recursive $(SWIFT_FILES)
 
-# Two builds, since both must make the same runs.
+# Two builds, since both must make the same runs. NODES may list some classes of Tests/Nodes/main.py.
 SEEDS ?= 4
 check: build examples
 	sh Tests/scenarios.sh $(TOOL) .build/debug/viewstamped $(SEEDS)
 	@command -v node >/dev/null || .ci/apt-install nodejs || true
-	python3 -B Tests/Nodes/main.py $(TOOL)
+	python3 -B Tests/Nodes/main.py $(TOOL) $(NODES)
 
 # The examples use the library's debug build. SwiftPM must not take one package's build plan for the other's.
 EXAMPLES = $(DEBUG) --package-path Examples --scratch-path .build --disable-build-manifest-caching

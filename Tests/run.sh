@@ -4,6 +4,7 @@
 #
 # Each core runs a few suites at a time, one test after another, in a process of its own. So a test's time is its own,
 # and a crash names its test and spares the other processes. PROGRAM.times lists every test with its seconds, slowest first.
+# OMIT may name a file with the tests to leave out, one on each line.
 set -eu
 program=$1
 
@@ -11,7 +12,7 @@ program=$1
 if [ $# = 3 ]; then
   events=$(mktemp "$2/events.XXXXXX")
   output=$(mktemp "$2/output.XXXXXX")
-  "$program" --testing-library swift-testing --no-parallel --quiet --filter "$3" \
+  "$program" --testing-library swift-testing --no-parallel --quiet --filter "$3" ${omitted:+--skip "$omitted"} \
     --event-stream-version 0 --event-stream-output-path "$events" >"$output" 2>&1 </dev/null || touch "$2/failed"
   grep -v -e '^◇ Test run started' -e '^↳ Testing Library Version' -e '^↳ Target Platform' -e '^. Test run with ' "$output" || true
   exit
@@ -21,7 +22,14 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT
 "$program" --testing-library swift-testing --list-tests >"$work/all"
-grep -E -- "${2:-.}" "$work/all" >"$work/tests" || {
+sed '/^#/d' "${OMIT:-/dev/null}" >"$work/omitted"
+if grep -vxFf "$work/all" "$work/omitted" >&2; then
+  echo "$OMIT names these tests, which do not exist." >&2
+  exit 1
+fi
+omitted=$(sed 's/[().]/\\&/g' "$work/omitted" | paste -sd '|' | sed 's/..*/^(?:&)/')
+export omitted
+grep -vxFf "$work/omitted" "$work/all" | grep -E -- "${2:-.}" >"$work/tests" || {
   echo "No test matches '${2:-}'." >&2
   exit 1
 }

@@ -25,6 +25,8 @@ with open(options["--event-stream-output-path"], "w", buffering=1) as stream:
         print(json.dumps({"kind": "event", "payload": event}, separators=(",", ":")), file=stream)
     print("◇ Test run started.")
     for test in (test for test in tests if re.search(options["--filter"], test)):
+        if re.search(options.get("--skip", "^$"), test):
+            continue
         if "skips" in test:
             post("testSkipped", test)
             continue
@@ -46,12 +48,13 @@ class Run(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
 
-    def run_tests(self, tests: str, pattern: str = "") -> tuple[int, list[str]]:
+    def run_tests(self, tests: str, pattern: str = "", omitted: str = "") -> tuple[int, list[str]]:
         program = self.folder / "tests"
         program.write_text(f"#!{sys.executable}\n{PROGRAM}")
         program.chmod(0o755)
         command = ["sh", HERE / "run.sh", program, pattern]
-        variables = os.environ | {"TESTS": tests}
+        (self.folder / "omitted").write_text(omitted)
+        variables = os.environ | {"TESTS": tests, "OMIT": str(self.folder / "omitted")}
         result = subprocess.run(command, env=variables, capture_output=True, text=True)
         return result.returncode, result.stdout.splitlines()
 
@@ -78,6 +81,14 @@ class Run(unittest.TestCase):
         tests, one = "A.S/passes() B.S/fails() C.S/fails()", (0, ["1 passed, 0 failed, 0 skipped"])
         self.assertEqual(self.run_tests(tests, "passes"), one)
         self.assertEqual(self.run_tests(tests, "misspelt"), (1, []))
+
+    def test_an_omitted_test_does_not_run_but_must_exist(self) -> None:
+        tests, omitted = (
+            "A.S/passes() A.S/fails() B.S/fails(_:)",
+            "# Why.\nA.S/fails()\nB.S/fails(_:)\n",
+        )
+        self.assertEqual(self.run_tests(tests, "", omitted), (0, ["1 passed, 0 failed, 0 skipped"]))
+        self.assertEqual(self.run_tests("A.S/passes()", "", omitted), (1, []))
 
 
 if __name__ == "__main__":

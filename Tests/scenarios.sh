@@ -2,7 +2,7 @@
 # Every scenario with its expected verdict over some seeds, the same run in two processes, in debug
 # and release builds, with 1 and 2 threads, on the simulated disk and in memory.
 #   sh Tests/scenarios.sh TOOL DEBUG_TOOL [SEEDS]
-# One seed selects the small sample of CI. It checks every verdict, but compares fewer runs.
+# One seed selects the small sample of CI. It checks every verdict, but compares fewer runs, and searches for no fix or defect.
 # The programs of Examples/ must be in the folder of TOOL, where `make examples` puts them.
 # Most of it is runs on one thread: so it is cut into tasks, a process each, as many at a time as there are cores.
 set -eu
@@ -38,8 +38,10 @@ same() { # NAME LEFT RIGHT
 scenario() { # FILE
   # The tutorial starts from a file that fails.
   case "$1" in scenarios/templates/tickets.yaml) verdict=1 ;; *) verdict=0 ;; esac
+  # Only the text report searches for fixes.
+  if [ "$seeds" = 1 ]; then format=json; else format=text; fi
   # In memory, which is twice as fast; that a disk makes the same runs is asked below.
-  expect "$1: $seeds seeds" "$verdict" "$tool" run "$1" --seeds "$seeds" --store memory
+  expect "$1: $seeds seeds" "$verdict" "$tool" run "$1" --seeds "$seeds" --store memory --format "$format"
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
   case "$seeds $1" in "1 scenarios/architectures/"* | "1 scenarios/guides/"* | "1 scenarios/hermitage/"*) return ;; esac
@@ -76,7 +78,7 @@ example() { # FILE
 
 defect() {
   # The same defect without its script of faults: from the design alone.
-  expect "the examples' defect, explored" 0 "$examples" explore \
+  [ "$seeds" = 1 ] || expect "the examples' defect, explored" 0 "$examples" explore \
     Examples/scenarios/catalogue/b49-state-transfer-forgets.yaml --variant unsafe \
     --set workload.keys=1 --set seed=12 --walks 1000000
   expect "the examples' catalogue" 0 "$examples" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
