@@ -1,4 +1,4 @@
-"""Times each command on the applications in realistic/, with 200 and with 100,000 rows.
+"""Times each command and the Python library on realistic/, with 200 and with 100,000 rows.
 
 usage: realistic.py TOOL [APPLICATION...]
 
@@ -25,16 +25,47 @@ COMMANDS = {
     "decide": ["decide", "--seeds", "1", "--set", "traffic={policy: latency, ttl: 30s}"],
     "curve --max-rate, one design": ["curve", *CRDT, "--max-rate"],
 }
+# The package would otherwise look for the tool of an installed wheel.
+PYTHON = """
+import sys
+function, file, tool, sys.path[0] = sys.argv[1:]
+import splitbrain
+splitbrain.program = lambda _: tool
+try:
+    getattr(splitbrain, function)(file)
+except Exception:
+    sys.exit(70)
+"""
 
 
-def seconds(tool: str, name: str, words: list[str], scale: int) -> float:
+def commands(tool: str) -> dict[str, list[str]]:
+    """Returns the command lines by their titles. {file} and {scratch} stand for paths."""
+    lines = {
+        title: [tool, name, "{file}", *options, *([] if name == "validate" else ["--jobs", "1"])]
+        for title, (name, *options) in COMMANDS.items()
+    }
+    package = str(FOLDER.parents[1] / "Tools" / "Packaging")
+    return lines | {
+        f"Python's {name}, three designs": [
+            sys.executable,
+            "-Bc",
+            PYTHON,
+            name,
+            "{file}",
+            tool,
+            package,
+        ]
+        for name in ["run", "fixes"]
+    }
+
+
+def seconds(name: str, words: list[str], scale: int) -> float:
     with tempfile.TemporaryDirectory() as scratch:
         shutil.copytree(FOLDER, scratch, dirs_exist_ok=True)
         file = Path(scratch) / f"{name}.yaml"
         file.write_text(file.read_text().replace("scale: 500", f"scale: {scale}"))
-        own = [word.replace("{scratch}", scratch) for word in words]
-        jobs = [] if words == ["validate"] else ["--jobs", "1"]
-        return measure([tool, own[0], str(file), *own[1:], *jobs])[0]
+        own = [word.replace("{scratch}", scratch).replace("{file}", str(file)) for word in words]
+        return measure(own)[0]
 
 
 def main() -> None:
@@ -43,8 +74,8 @@ def main() -> None:
     tool = str(Path(sys.argv[1]).resolve())
     for name in sys.argv[2:] or sorted(file.stem for file in FOLDER.glob("*.yaml")):
         print(f"| {name} | {' | '.join(SCALES)} |\n|---|---|---|")
-        for command, words in COMMANDS.items():
-            times = [f"{seconds(tool, name, words, scale):.1f}" for scale in SCALES.values()]
+        for command, words in commands(tool).items():
+            times = [f"{seconds(name, words, scale):.1f}" for scale in SCALES.values()]
             print(f"| {command} | {' | '.join(times)} |", flush=True)
         print()
 

@@ -1,4 +1,4 @@
-// `benchmarks [sql|engine|storage|end-to-end|sweep|cluster|function|read|check]...`: each with its baseline in the same run. All by default.
+// `benchmarks [sql|engine|storage|end-to-end|sweep|cluster|function|realistic|read|check]...`: each with its baseline in the same run. All by default.
 
 @main
 enum Main {
@@ -13,6 +13,7 @@ enum Main {
     if wants("sweep") { try SweepCost.run() }
     if wants("cluster") { try ClusterCost.run() }
     if wants("function") { try await FunctionCost.run() }
+    if wants("realistic") { try await RealisticCost.run() }
     if wants("read") { try ReadCost.run() }
     if wants("check") { try CheckCost.run() }
   }
