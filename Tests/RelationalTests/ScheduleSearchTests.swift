@@ -392,6 +392,32 @@ import Testing
     #expect(search.conflicts.allSatisfy { $0.needsStaleRead })
   }
 
+  @Test(.slow) func aStaleReadIsInConflictWithTheWriterThatItMisses() throws {
+    let text = """
+      regions: [a, b]
+      strategy: {kind: async-primary, reads: local}
+      workload:
+        kind: sql
+        dialect: postgresql
+        schema: CREATE TABLE keys (state text); CREATE TABLE secrets (id uuid PRIMARY KEY)
+        data: INSERT INTO keys VALUES ('active')
+        transactions:
+          - name: encrypt
+            params: {id: uuid}
+            sql: SELECT state FROM keys FOR SHARE; ABORT IF :state <> 'active'; INSERT INTO secrets VALUES (:id)
+          - name: retire
+            sql: |
+              UPDATE keys SET state = 'closed' WHERE state = 'active'; COMMIT;
+              SELECT count(*) AS used FROM secrets; COMMIT;
+              IF :used = 0 THEN UPDATE keys SET state = 'shredded'; END IF;
+      invariants: [{name: rule, sql: "SELECT 1 FROM secrets, keys WHERE state = 'shredded'"}]
+      """
+    let search = try ConflictSearch(loadFirst(text, file: "test.yaml"))
+    let conflict = try #require(search.conflicts.first)
+    #expect(conflict.isBetween("encrypt", "retire") && !conflict.isBetween("retire", "retire"))
+    #expect(search.free.isEmpty)
+  }
+
   private func readBack(under design: String, in regions: String, write: String, read: String)
     throws -> ConflictSearch
   {

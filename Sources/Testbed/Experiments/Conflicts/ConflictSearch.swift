@@ -41,6 +41,8 @@ public struct ConflictSearch: Sendable {
     package let splitsRequest: Bool
     /// Whether it needs a query that a lagging server answers.
     package let needsStaleRead: Bool
+    /// The transactions whose commits that server lacks.
+    let missedTransactions: [String]
     /// Whether its calls miss each other through a failover, or because their regions commit by themselves. No SQL prevents that.
     package let needsOtherDesign: Bool
     /// The calls of its script, and the positions of those that race.
@@ -144,7 +146,8 @@ public struct ConflictSearch: Sendable {
     let readers = scenario.tableWorkload?.drawnTransactions.filter(\.isReadOnly).map(\.name) ?? []
     let untested: [String] = gaps.compactMap(\.transaction)
     return (transactions + readers).distinct.filter { name in
-      !untested.contains(name) && !pairs.contains { $0.transactions.contains(name) }
+      !untested.contains(name)
+        && !pairs.contains { ($0.transactions + $0.missedTransactions).contains(name) }
     }
   }
 
@@ -319,6 +322,12 @@ public struct ConflictSearch: Sendable {
 extension ConflictSearch.Conflict {
   package var replayed: ReplayedConflict {
     ReplayedConflict(rule: check, condition: condition, message: message, script: script)
+  }
+
+  /// Whether it is a conflict of two transactions. A stale read is one of its reader and each transaction that it misses.
+  package func isBetween(_ first: String, _ second: String) -> Bool {
+    guard !missedTransactions.isEmpty else { return Set(transactions) == [first, second] }
+    return missedTransactions.contains { Set(transactions + [$0]) == [first, second] }
   }
 
   /// Such as "if bid and close run at the same time".

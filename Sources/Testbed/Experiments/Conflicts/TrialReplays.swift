@@ -185,7 +185,7 @@ final class TrialReplays: TrialJudge {
         sideCount: trial.sides.count, cause: trial.cause ?? Self.failover(in: trial, script),
         needsFault: tree["faults"] != nil,
         splitsRequest: trial.splitsRequest || trial.brokenMidway.contains(check),
-        needsStaleRead: trial.separation == .standby && !trial.events.contains(.failOver),
+        needsStaleRead: trial.hasStaleRead, missedTransactions: trial.missedTransactions,
         needsOtherDesign: trial.separation == .failover
           || trial.separation == .merge && setups.commitsLocally && trial.isAcrossSites,
         turns: script.turns, racingTurns: trial.racingSteps, message: outcome.broken[check] ?? "",
@@ -290,6 +290,19 @@ extension ConflictTrial {
       return steps.indices.suffix(1)
     }
     return first..<last + 1
+  }
+
+  fileprivate var hasStaleRead: Bool { separation == .standby && !events.contains(.failOver) }
+
+  /// For the stale read of one call, the transactions of the other writers that the standby lacks when that call begins.
+  fileprivate var missedTransactions: [String] {
+    guard hasStaleRead, sides.count == 1,
+      let start = events.firstIndex(where: { $0.sending.map { steps[$0.step].side != nil } == true }
+      )
+    else { return [] }
+    let undelivered: [Event] = events[..<start].reversed().prefix { $0 != .deliver }
+    return undelivered.compactMap(\.sending).map { steps[$0.step] }.filter { !$0.isReadOnly }
+      .map(\.name).distinct
   }
 
   /// Whether a call misses a commit of another site.

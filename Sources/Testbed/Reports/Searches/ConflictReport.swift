@@ -105,7 +105,7 @@ package struct ConflictReport {
   private var table: Document.Block {
     let names = search.transactions
     func brokenRules(_ first: String, _ second: String) -> [String] {
-      search.pairs.filter { Set($0.transactions) == [first, second] }.map(\.check)
+      search.pairs.filter { $0.isBetween(first, second) }.map(\.check).distinct
     }
     func cell(_ row: String, _ column: String) -> Document.Cell {
       let checks: [String] = brokenRules(row, column)
