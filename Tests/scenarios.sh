@@ -38,7 +38,7 @@ same() { # NAME LEFT RIGHT
 scenario() { # FILE
   # The tutorial starts from a file that fails.
   case "$1" in scenarios/templates/tickets.yaml) verdict=1 ;; *) verdict=0 ;; esac
-  # Only the text report searches for fixes.
+  # With JSON, `run` does not search for fixes by default.
   if [ "$seeds" = 1 ]; then format=json; else format=text; fi
   # In memory, which is twice as fast; that a disk makes the same runs is asked below.
   expect "$1: $seeds seeds" "$verdict" "$tool" run "$1" --seeds "$seeds" --store memory --format "$format"
