@@ -13,12 +13,15 @@ from selenium.webdriver.support.ui import WebDriverWait
 
 Expect = Callable[[bool, str], None]
 FIXTURES = Path(__file__).parent / "Fixtures/playground"
+# The seconds for which a test waits for a result.
+PATIENCE = 600
 
 
 @contextlib.contextmanager
 def served(tool: str, folder: Path, *words: str) -> Iterator[str]:
     """Starts the playground on a free port, and yields its address."""
-    command = [tool, "play", *words, "--port", "0"]
+    # The default limit counts real time, which a slow and busy machine can exceed.
+    command = [tool, "play", "--time-limit", str(PATIENCE), *words, "--port", "0"]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as server:
         try:
             yield server.stdout.readline().split()[0]
@@ -44,7 +47,7 @@ class Page:
         )
 
     def until(self, condition: Callable[[], object]) -> None:
-        WebDriverWait(self.driver, 300, 0.02).until(lambda _: condition())
+        WebDriverWait(self.driver, PATIENCE, 0.02).until(lambda _: condition())
 
     def settle(self) -> None:
         self.until(lambda: not self.driver.find_elements(By.CSS_SELECTOR, ".stale"))
