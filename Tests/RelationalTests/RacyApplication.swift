@@ -124,6 +124,31 @@ struct RacyApplication: CustomTestStringConvertible {
       IF :sent < 2 THEN INSERT INTO invitations VALUES (:id, :sender); END IF;
       """, rule: "SELECT sender FROM invitations GROUP BY sender HAVING count(*) > 2")
 
+  /// Three calls can stop all pumps, and two cannot.
+  static let pumps = """
+    regions: [a]
+    strategy: {preset: postgres-streaming}
+    duration: 2s
+    workload:
+      kind: sql
+      isolation: repeatable-read
+      clients-per-region: 3
+      schema: CREATE TABLE pumps (id integer PRIMARY KEY, running boolean NOT NULL)
+      data: INSERT INTO pumps VALUES (1, true), (2, true), (3, true)
+      transactions:
+        - name: service
+          params: {pump: {from: pumps.id}}
+          sql: |
+            SELECT count(*) AS others FROM pumps WHERE running AND id <> :pump;
+            ABORT IF :others < 2;
+            UPDATE pumps SET running = false WHERE id = :pump;
+    invariants: [{name: flow, sql: SELECT count(*) FROM pumps WHERE running, expect: ">= 1"}]
+    script:
+      - {at: 0s, client: a/1, transaction: service, pauses: [{after: 2, until: 300ms}], params: {pump: 1}}
+      - {at: 100ms, client: a/2, transaction: service, pauses: [{after: 1, until: 400ms}], params: {pump: 3}}
+      - {at: 200ms, client: a/0, transaction: service, params: {pump: 2}}
+    """
+
   static let pair = RacyApplication(
     testDescription: "a write skew on two rows",
     schema: "CREATE TABLE lamps (id int PRIMARY KEY, lit boolean NOT NULL)",

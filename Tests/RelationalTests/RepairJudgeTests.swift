@@ -87,8 +87,8 @@ import Testing
   }
 
   @Test(.slow) func noScheduleMayHaveANewDeadlock() throws {
-    #expect(try Self.judge(.stock, [":item;": ":item FOR SHARE;"]) == .failure(.hasNewError))
-    #expect(try Self.judge(.pair, [":other;": ":other FOR UPDATE;"]) == .failure(.hasNewError))
+    #expect(try Self.judge(.stock, [":item;": ":item FOR SHARE;"]) == .failure(.addsDeadlock))
+    #expect(try Self.judge(.pair, [":other;": ":other FOR UPDATE;"]) == .failure(.addsDeadlock))
   }
 
   @Test(.slow) func noLockMayLastThroughAPause() throws {

@@ -1,5 +1,6 @@
 // The repairs of the SQL that `run` proposes, and their place among the other fixes.
 
+import Analysis
 import Experiments
 import ScenarioHarness
 import Splitbrain
@@ -44,6 +45,15 @@ import Testing
     #expect(repair.rewrites.flatMap(\.hunks).flatMap(\.added) == added)
     #expect(remedy.changes.count == repair.rewrites.count && remedy.isConfirmedBySearch)
     #expect(!repair.refusesMore)
+  }
+
+  @Test(.slow) func retriesDoNotExcuseADeadlock() throws {
+    let remedy = try #require(Self.fix(of: RacyApplication.pumps).search.remedy)
+    #expect(
+      remedy.repair?.rewrites.flatMap(\.hunks).flatMap(\.added) == [
+        "SELECT 1 FROM pumps WHERE (running AND id <> :pump) OR (id = :pump) ORDER BY id FOR NO KEY UPDATE;"
+      ])
+    #expect(remedy.run.value(of: .deadlocks) == 0)
   }
 
   @Test func aLockRetainsTheLayoutAndTheComments() throws {

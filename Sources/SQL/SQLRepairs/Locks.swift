@@ -1,6 +1,6 @@
 // Makes the racing calls take turns. The candidates lock, in this order:
 //
-//   1. the rows that were read;
+//   1. the rows that were read, and then those together with the rows that are written;
 //   2. a parent row that the calls share, because a search that finds no row has none to lock;
 //   3. their shared key, with an advisory lock;
 //   4. a constant.
@@ -34,7 +34,8 @@ struct Locks {
 
   var repairs: [RepairParts] {
     guard let control = race.control, !staleReads.isEmpty else { return [] }
-    let onRows: [RepairParts] = [rowLocks] + parents.map(parentLocks)
+    let onRows: [RepairParts] =
+      [rowLocks(by: rowLock), rowLocks(by: lockWithWrittenRows)] + parents.map(parentLocks)
     return onRows + (control == .postgresql ? sharedKeys.map(advisoryLocks) + [constantLocks] : [])
   }
 
@@ -42,24 +43,22 @@ struct Locks {
 
   // MARK: The rows that were read
 
-  private var rowLocks: RepairParts {
+  /// - Parameter lock: Returns the lock for the reads of one table in one entry.
+  private func rowLocks(by lock: ([DependentSteps]) -> RepairPart?) -> RepairParts {
     let lockable: [DependentSteps] = staleReads.filter { stale in
       let canMissNewRow: Bool =
         stale.read.rowKey == nil && !stale.read.canLockRows
         && race.writes(of: stale.read.tablePosition).contains { $0.access.write?.kind == .insert }
       return stale.read.write == nil && !canMissNewRow
     }
-    return lockable.grouped { "\($0.outline.name) \($0.read.tablePosition)" }.compactMap(rowLock)
+    return lockable.grouped { "\($0.outline.name) \($0.read.tablePosition)" }.compactMap(lock)
   }
 
-  /// - Parameter group: The reads of one table in one entry.
   private func rowLock(of group: [DependentSteps]) -> RepairPart? {
     let outline: RequestOutline = group[0].outline
     let first: TableAccess = group[0].read
-    let updates: [TableAccess] = group.flatMap(\.writes).filter {
-      $0.tablePosition == first.tablePosition && $0.write?.kind != .insert && $0.rowKey != nil
-    }
-    let keys: [[TableAccess.Equality]?] = (group.map(\.read) + updates).map(\.rowKey).distinct
+    let keys: [[TableAccess.Equality]?] = (group.map(\.read.rowKey) + Self.updatedRows(of: group))
+      .distinct
     let rows: [[TableAccess.Equality]] = keys.compactMap(\.self)
     let knowsSeveralRows: Bool =
       rows.count > 1 && rows.count == keys.count
@@ -75,6 +74,26 @@ struct Locks {
     }
     let noun: String = knowsSeveralRows || !first.canLockRows ? "rows" : "row"
     return part("lock the \(noun) that \(outline.name) reads", outline, edits)
+  }
+
+  /// Calls that each lock the other rows, and then write their own, deadlock. One statement must lock both.
+  private func lockWithWrittenRows(of group: [DependentSteps]) -> RepairPart? {
+    let (outline, first): (RequestOutline, TableAccess) = (group[0].outline, group[0].read)
+    let written: [[TableAccess.Equality]] = Self.updatedRows(of: group)
+    guard group.count == 1, first.rowKey == nil, !first.rowFilter.isEmpty, !written.isEmpty,
+      outline.areSet(written.joined().flatMap(\.variables), before: first.step)
+    else { return rowLock(of: group) }
+    let condition: String = "(\(first.rowFilter)) OR \(Self.condition(selecting: written))"
+    return part(
+      "lock the rows that \(outline.name) reads and writes", outline,
+      lock(first, where: condition, in: outline))
+  }
+
+  /// Returns the keys of the rows that depend on some reads of one table, and that a call changes in that table.
+  private static func updatedRows(of group: [DependentSteps]) -> [[TableAccess.Equality]] {
+    group.flatMap(\.writes).filter {
+      $0.tablePosition == group[0].read.tablePosition && $0.write?.kind != .insert
+    }.compactMap(\.rowKey).distinct
   }
 
   /// Returns the edit that locks some rows before a read. The order of their keys prevents a deadlock.
@@ -102,7 +121,9 @@ struct Locks {
 
   private static func condition(selecting rows: [[TableAccess.Equality]]) -> String {
     let hasOneTerm: Bool = rows.joined().map(\.term).distinct.count == 1
-    guard hasOneTerm else { return rows.map { "(\($0.sql))" }.joined(separator: " OR ") }
+    guard hasOneTerm, rows.count > 1 else {
+      return rows.map { "(\($0.sql))" }.joined(separator: " OR ")
+    }
     return "\(rows[0][0].term) IN (\(rows.map { $0[0].value }.joined(separator: ", ")))"
   }
 

@@ -17,6 +17,8 @@ final class RepairJudge {
     case changesSerialRuns
     case locksThroughPause
     case endsLikeNoSerialOrder
+    /// Retries are no cure, because the calls first wait for the server to notice it.
+    case addsDeadlock
     case hasNewError
     case delaysUnrelatedCalls
   }
@@ -107,12 +109,18 @@ final class RepairJudge {
     return repaired
   }
 
-  /// Whether a repair makes a call of a counterexample fail, although none of its calls fails in the original.
-  func causesNewError(_ repaired: ScriptRunner, in counterexamples: [RacingCalls]) -> Bool {
-    counterexamples.contains { calls in
-      outcomes(of: calls, on: repaired).contains(where: \.hasFailure)
-        && !outcomes(of: calls, on: original).contains(where: \.hasFailure)
+  /// Checks that the calls of some counterexamples neither deadlock nor fail, unless they do so in the original too.
+  func requireNoNewErrors(_ repaired: ScriptRunner, in counterexamples: [RacingCalls])
+    throws(Objection)
+  {
+    let pairs: [(before: [ScriptOutcome], after: [ScriptOutcome])] = counterexamples.map {
+      (outcomes(of: $0, on: original), outcomes(of: $0, on: repaired))
     }
+    func isNew(_ hasError: (ScriptOutcome) -> Bool) -> Bool {
+      pairs.contains { $0.after.contains(where: hasError) && !$0.before.contains(where: hasError) }
+    }
+    guard !isNew({ $0.deadlocks > 0 }) else { throw .addsDeadlock }
+    guard !isNew(\.hasFailure) else { throw .hasNewError }
   }
 
   // MARK: After the search
@@ -133,16 +141,13 @@ final class RepairJudge {
         (try? acceptance(of: $0, of: calls)) == .likeSerialOrder
       }
     }
-    for calls in counterexamples + errors + harmless {
-      let before: [ScriptOutcome] = outcomes(of: calls, on: original)
+    let all: [RacingCalls] = counterexamples + errors + harmless
+    try requireNoNewErrors(repaired, in: all)
+    for calls in all {
       let after: [ScriptOutcome] = outcomes(of: calls, on: repaired)
-      // A run that fails has no outcome, and the conditions below would then pass untested.
-      guard before.isEmpty || !after.isEmpty else { throw .doesNotLoad }
-      let failedBefore: Bool = before.contains(where: \.hasFailure)
-      for outcome in after {
-        guard failedBefore || !outcome.hasFailure else { throw .hasNewError }
-        worst = max(worst, try acceptance(of: outcome, of: calls))
-      }
+      // A run that fails has no outcome, and the conditions would then pass untested.
+      guard !after.isEmpty || outcomes(of: calls, on: original).isEmpty else { throw .doesNotLoad }
+      for outcome in after { worst = max(worst, try acceptance(of: outcome, of: calls)) }
     }
     guard !delaysUnrelatedCalls(repaired, counterexamples) else { throw .delaysUnrelatedCalls }
     return worst

@@ -2,7 +2,7 @@
 //
 //     counterexample ── Race ──▶ candidates, in order of preference
 //                                    │ RepairJudge.admit: serial runs are unchanged, and no lock lasts through a pause
-//                                    │ RepairJudge.causesNewError: no call of a known counterexample fails now
+//                                    │ RepairJudge.requireNoNewErrors: no known counterexample deadlocks or fails now
 //                                    │ the search for conflicts
 //            another counterexample ◀┤
 //                                    │ RepairJudge.review: racing calls end as in a serial order, without new errors or waits
@@ -129,7 +129,7 @@ final class RepairSearch {
       let repaired: ScriptRunner = try judge.admit(parts, as: changes)
       let known: [RacingCalls] = conflicts.map(RacingCalls.init)
       // A search that passes takes seconds, and could not save a candidate with a new error.
-      guard !judge.causesNewError(repaired, in: known) else { return .rejected(.hasNewError) }
+      try judge.requireNoNewErrors(repaired, in: known)
       searchCount += 1
       guard let result = search(changes) else { return .unknown }
       if let conflict = result.conflicts.first { return .conflict(conflict) }

@@ -39,6 +39,8 @@ package struct ScriptOutcome {
   package let changes: [RowChange]
   /// The number of statements that waited for a lock.
   package let lockWaits: Int
+  /// It includes those whose victim has started again.
+  package let deadlocks: Int
 
   /// Returns nil unless the run has a SQL workload, and a region has survived.
   package init?(_ run: Run) {
@@ -53,6 +55,7 @@ package struct ScriptOutcome {
         ? nil : RowChange(table: row.table, before: initial, after: row.values)
     }
     lockWaits = record.contention.map(\.lockWaits) ?? 0
+    deadlocks = record.contention.map(\.deadlocks) ?? 0
   }
 }
 
