@@ -110,11 +110,14 @@ extension Document {
       let items = shown.indices.filter { shown[$0].rank == rank }.flatMap { section in
         shown[section].items(style).map { (section: section, lines: $0) }
       }
-      for item in items {
-        guard item.lines.count <= room else {
-          lines[item.section] +=
-            lines[item.section].contains { !$0.isEmpty } && room > 0
-            ? ["  ... (see --details)"] : []
+      for (index, item) in items.enumerated() {
+        let hasBegun: Bool = lines[item.section].contains { !$0.isEmpty }
+        let continues: Bool = items[(index + 1)...].contains {
+          $0.section == item.section && $0.lines != [""]
+        }
+        // A section that is cut needs a line for its mark.
+        guard item.lines.count + (hasBegun && continues ? 1 : 0) <= room else {
+          lines[item.section] += hasBegun && room > 0 ? ["  ... (see --details)"] : []
           room = max(0, room - 1)
           break
         }
