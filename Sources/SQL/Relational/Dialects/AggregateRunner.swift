@@ -95,8 +95,9 @@ final class PostgreSQLAggregateRunner: AggregateRunner {
   /// The user's query, if the aggregates only test whether any row passes its WHERE clause.
   private let filteredQuery: PreparedQuery?
   private let storage: RegionStorage
-  /// The most recent query with running values.
-  private var lastQuery: (text: String, query: PreparedQuery)?
+  /// The recent queries with running values, by their text.
+  private var recentQueries: [String: PreparedQuery] = [:]
+  private static let mostRecentQueries: Int = 512
 
   var readsChangedRows: Bool { false }
 
@@ -150,9 +151,10 @@ final class PostgreSQLAggregateRunner: AggregateRunner {
   }
 
   private func prepared(_ text: String) throws -> PreparedQuery {
-    if let lastQuery, lastQuery.text == text { return lastQuery.query }
+    if let known = recentQueries[text] { return known }
     let query: PreparedQuery = try PreparedQuery(Array(text.utf8), storage.schema)
-    lastQuery = (text, query)
+    if recentQueries.count == Self.mostRecentQueries { recentQueries = [:] }
+    recentQueries[text] = query
     return query
   }
 }

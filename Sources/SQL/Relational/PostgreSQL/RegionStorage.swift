@@ -8,6 +8,12 @@ import Storage
 
 /// The committed rows of one region.
 final class RegionStorage: SQLStorage {
+  private struct DecodedRow {
+    /// It retains the address.
+    let stored: [Datum]
+    let row: [SQLValue]
+  }
+
   /// Nil for queries on the final rows.
   var sequences: RegionSequences?
   /// The rows that the open session has read, in order.
@@ -16,7 +22,7 @@ final class RegionStorage: SQLStorage {
   /// For each table, the key that was asked for last. A statement asks for the same one several times.
   private var last: [(values: [SQLValue], key: Key?)?] = []
   /// The rows that were read lately, by the address of their stored values.
-  private var decoded: [UnsafePointer<Datum>?: (stored: [Datum], row: [SQLValue])] = [:]
+  private var decoded: [Int: DecodedRow] = [:]
   private static let mostDecoded: Int = 8_192
   /// Nil unless the search for conflicts needs them.
   var searches: [RowSearch]?
@@ -185,11 +191,11 @@ final class RegionStorage: SQLStorage {
       for column in columns { row[column] = try model.value(of: stored[column], inColumn: column) }
       return row
     }
-    let address: UnsafePointer<Datum>? = stored.withUnsafeBufferPointer(\.baseAddress)
+    let address: Int = stored.withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) }
     if let known = decoded[address] { return known.row }
     if decoded.count == Self.mostDecoded { decoded.removeAll(keepingCapacity: true) }
     let row: [SQLValue] = try model.row(from: stored)
-    decoded[address] = (stored, row)
+    decoded[address] = DecodedRow(stored: stored, row: row)
     return row
   }
 

@@ -81,6 +81,7 @@ extension SQLSession {
         return true
       }
     }
+    guard hasReplacedCommittedRows(in: table) else { return false }
     return try concurrency?.rows(of: table, matching: lookup, values, at: .max).contains {
       try replacement(of: TableRow($0), in: table) != nil && matches($0, lookup, values)
         && conflicts($0)

@@ -305,9 +305,13 @@ package final class SQLSession {
     let committed: [[SQLValue]]? =
       try concurrency?.rows(of: table, matching: lookup, values, at: snapshot.version)
       ?? storage?.rows(of: table, matching: lookup, values)
+    let hidesRows: Bool = hasReplacedCommittedRows(in: table)
+    rows.reserveCapacity(committed?.count ?? 0)
     for stored in committed ?? [] where try matches(stored, lookup, values) {
       let row = TableRow(stored, origins: [(table, stored, snapshot.version)])
-      if replacement(of: row, in: table) ?? .max >= snapshot.changes { rows.append(row) }
+      if !hidesRows || replacement(of: row, in: table) ?? .max >= snapshot.changes {
+        rows.append(row)
+      }
     }
     for change in try written(in: table, matching: lookup, values) {
       try countStep()
@@ -380,9 +384,11 @@ package final class SQLSession {
 
   package func hasChanged(_ table: Int) -> Bool { overlays[table] != nil }
 
+  func hasReplacedCommittedRows(in table: Int) -> Bool { overlays[table]?.hidden.isEmpty == false }
+
   func replacement(of row: TableRow, in table: Int) -> Int? {
     if let change = row.change { return changes[change].replacement }
-    guard overlays[table]?.hidden.isEmpty == false else { return nil }
+    guard hasReplacedCommittedRows(in: table) else { return nil }
     return overlays[table]?.hidden[schema.tables[table].key.map { row.values[$0] }]
   }
 

@@ -65,13 +65,13 @@ extension SQLSession {
   func rival(of row: [SQLValue], in table: Int, _ exclusion: ExclusionModel, isStored: Bool = true)
     throws -> TableRow?
   {
-    guard try key(of: row, in: exclusion.terms) != nil,
+    guard let terms = try key(of: row, in: exclusion.terms),
       let values = try key(of: row, in: exclusion.candidates)
     else { return nil }
     let identity: [Int] = schema.tables[table].key
     func conflicts(_ other: [SQLValue]) throws -> Bool {
       try (!isStored || identity.contains { other[$0] != row[$0] })
-        && exclude(row, other, exclusion)
+        && exclude(terms: terms, other, exclusion)
     }
     return try settledRows(of: table, matching: exclusion.candidates, values, where: conflicts)
       .first { try conflicts($0.values) }
@@ -79,9 +79,14 @@ extension SQLSession {
 
   /// Whether two rows conflict.
   func exclude(_ row: [SQLValue], _ other: [SQLValue], _ exclusion: ExclusionModel) throws -> Bool {
-    guard let terms = try key(of: row, in: exclusion.terms),
-      let others = try key(of: other, in: exclusion.terms)
-    else { return false }
+    guard let terms = try key(of: row, in: exclusion.terms) else { return false }
+    return try exclude(terms: terms, other, exclusion)
+  }
+
+  private func exclude(terms: [SQLValue], _ other: [SQLValue], _ exclusion: ExclusionModel) throws
+    -> Bool
+  {
+    guard let others = try key(of: other, in: exclusion.terms) else { return false }
     let frame: Frame = Frame(self, slots: 2)
     (frame.rows[0].values, frame.rows[1].values) = (terms, others)
     return try exclusion.operators.allSatisfy { try $0.evaluate(frame).isTrue }
