@@ -1,17 +1,19 @@
 // A replication strategy can adopt optional protocols besides `Strategy`, for example to run SQL. This file casts a strategy to
-// each of those protocols once, so that other code reads a property and needs no cast.
+// those protocols, so that other code reads a property and needs no cast. The first cast of a type to a protocol searches the whole
+// program, so the protocols that few commands need are cast on demand.
 
 /// The optional protocols of one strategy. A property is nil if the strategy does not adopt its protocol.
 package struct StrategyCapabilities: Sendable {
+  private let strategy: any Strategy
   package let traits: StrategyTraits
   /// Whether the strategy is an `OrderingStrategy`.
   package let ordersAllOperations: Bool
   /// A strategy that states the round trips for which its requests wait.
-  package let coordinating: (any CoordinatingStrategy)?
+  package var coordinating: (any CoordinatingStrategy)? { strategy as? any CoordinatingStrategy }
   /// A strategy that depends on the distances between its regions.
   package let distanceAware: (any DistanceAwareStrategy)?
   /// A strategy whose keys move when members join or leave.
-  package let ring: (any RingStrategy)?
+  package var ring: (any RingStrategy)? { strategy as? any RingStrategy }
   /// A strategy whose replicas are programs outside the simulator.
   package let external: (any ExternalStrategy)?
 
@@ -20,25 +22,21 @@ package struct StrategyCapabilities: Sendable {
   /// A strategy with its own support for SQL. An `OrderingStrategy` can run SQL without such support.
   package let sql: (any SQLStrategy)?
   /// A strategy that reports which calls wrote each merged row.
-  package let merging: (any MergingStrategy)?
+  package var merging: (any MergingStrategy)? { strategy as? any MergingStrategy }
   /// A strategy that writes each row of a transaction separately.
-  package let rowByRow: (any RowByRowStrategy)?
+  package var rowByRow: (any RowByRowStrategy)? { strategy as? any RowByRowStrategy }
   /// A strategy that `audit` can test.
-  package let auditable: (any AuditableStrategy)?
+  package var auditable: (any AuditableStrategy)? { strategy as? any AuditableStrategy }
 
   package init(of strategy: any Strategy) {
+    self.strategy = strategy
     ordersAllOperations = strategy is any OrderingStrategy
     var traits: StrategyTraits = (strategy as? any DescribedStrategy)?.traits ?? StrategyTraits()
     if ordersAllOperations { traits.comparesInitialValues = true }
     self.traits = traits
-    coordinating = strategy as? any CoordinatingStrategy
     distanceAware = strategy as? any DistanceAwareStrategy
-    ring = strategy as? any RingStrategy
     external = strategy as? any ExternalStrategy
     sql = strategy as? any SQLStrategy
-    merging = strategy as? any MergingStrategy
-    rowByRow = strategy as? any RowByRowStrategy
-    auditable = strategy as? any AuditableStrategy
   }
 
   /// The options of the SQL engines, or nil if the strategy cannot run SQL.

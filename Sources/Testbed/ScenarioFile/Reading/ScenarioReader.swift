@@ -258,8 +258,10 @@ package struct ScenarioReader {
     {
       problems.report(first.mark, "coordinated: needs a workload with kind: sql")
     }
-    for key in ["levels", "ttl"] where scenario.strategy.capabilities.rowByRow != nil {
-      guard let setting = scenario.strategy.setting[key] else { continue }
+    for key in ["levels", "ttl"] {
+      guard let setting = scenario.strategy.setting[key],
+        scenario.strategy.capabilities.rowByRow != nil
+      else { continue }
       problems.report(setting.mark, "\(key): needs a workload with kind: sql")
     }
     if let search = scenario.source["search"] {
