@@ -18,6 +18,8 @@ struct FailureCauses {
   /// `crossing` and their rivals, the most important first.
   private(set) var all: [Int64] = []
 
+  private static let mostTestedCalls: Int = 8
+
   private let failure: RuleFailure
   private let watch: RuleWatch
   private let reading: Subject
@@ -59,6 +61,19 @@ struct FailureCauses {
       all = crossing + (rival.map { [$0] } ?? earlierPair(before: crossing[0]))
     }
     all = (all + ordered).distinct
+    // A drawn load can have any number of such calls, such as every sale before the one too many.
+    if checks.scenario.script != nil { all += try otherNecessaryCalls() }
+  }
+
+  /// Returns the latest calls outside `all` without whose changes of further rows the rule holds.
+  private func otherNecessaryCalls() throws -> [Int64] {
+    let shownRows: Set<Key> = Set(all.flatMap(evidence.writes(of:)).map(\.key))
+    let others: [RowHistory.Change] = failure.earlier.filter {
+      watch.isWatched($0.key) && !shownRows.contains($0.key)
+    }
+    return try others.reversed().compactMap(\.call).distinct.prefix(Self.mostTestedCalls).filter {
+      call in try holds(without: others.filter { $0.call == call })
+    }
   }
 
   private func rivals(ofCrossing call: Int64) throws -> [Int64] {
