@@ -2,7 +2,10 @@
 
 import Analysis
 import Checking
+import Experiments
 import Reports
+import Running
+import ScenarioHarness
 import Simulation
 import TestSupport
 import Testing
@@ -10,6 +13,31 @@ import Testing
 @Suite struct CounterexampleTests {
   private static func anomaly(_ name: String, in run: Run) throws -> Anomaly {
     try #require(run.checks.first { $0.name == name }?.verdict.anomalies.first)
+  }
+
+  @Test func aScriptShowsEveryCallThatItsViolationNeeds() throws {
+    let run = try simulate(RacyApplication.pumps)
+    let calls = try Self.anomaly("flow", in: run).explanation.filter { $0.contains(/T\d =/) }
+    #expect(calls.compactMap { $0.firstMatch(of: /pump=(\d)/)?.1 } == ["1", "3", "2"])
+  }
+
+  @Test(.slow, arguments: ["crdt", "quorum", "crdt counters"])
+  func aTrialHasTheSameVerdictsWithoutExplanations(design: String) throws {
+    let scenario = try loadFirst(
+      RacyApplication.stock.yaml.replacing(
+        "regions: [a]\nstrategy: {preset: postgres-streaming}",
+        with:
+          "regions: [a, b, c]\nstrategy: {kind: \(design.replacing(" counters", with: ", delta-columns: [stock.units]"))}"
+      ).replacing("(1, 1), (2, 1)", with: "(1, 9), (2, 9)").replacing(
+        "<> 1", with: "<> 9 OR units < 0"))
+    var explaining = RunOptions.forTrials
+    explaining.explainsRules = true
+    let verdicts = try [RunOptions.forTrials, explaining].map { options in
+      try Runner.run(scenario, seed: 1, options).run.checks.map {
+        "\($0.name) \($0.verdict.validity) \($0.verdict.reading?.message ?? "")"
+      }
+    }
+    #expect(verdicts[0] == verdicts[1] && verdicts[0].contains { $0.hasPrefix("rule violated") })
   }
 
   /// The sequencer stores a transaction before the region that ran it does.

@@ -64,8 +64,6 @@ struct ScriptRunner {
   }
 
   private func run(_ turns: [ClientTurn], until end: Duration) -> ScriptOutcome? {
-    var options: RunOptions = .forSearching
-    options.checksOnlyRequired = true
     let duration: Duration = end + Self.margin
     let loaded: Scenario? =
       scenario.calling(turns, for: duration)
@@ -75,7 +73,8 @@ struct ScriptRunner {
     script.keepsStatements = true
     // The outcome does not depend on the rules, whose queries can be slow.
     script.stateBudget = 1
-    return (try? Runner.run(script, seed: scenario.seed, options).run).flatMap(ScriptOutcome.init)
+    return (try? Runner.run(script, seed: scenario.seed, .forTrials).run).flatMap(
+      ScriptOutcome.init)
   }
 }
 

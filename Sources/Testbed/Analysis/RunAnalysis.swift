@@ -14,6 +14,8 @@ package struct AnalysisOptions: Sendable {
   package var checksOnlyRequired = false
   /// Check again without versions, to catch a checker that contradicts itself.
   package var crossExamines = false
+  /// Whether to look for the transactions behind a broken SQL rule.
+  package var explainsRules: Bool = true
   package var budget = Budget()
 
   package init() {}

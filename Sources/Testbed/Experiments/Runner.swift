@@ -28,6 +28,7 @@ package enum Runner {
     var analysis = AnalysisOptions()
     analysis.blackBox = options.blackBox
     analysis.checksOnlyRequired = options.checksOnlyRequired
+    analysis.explainsRules = options.explainsRules
     analysis.crossExamines = RunOptions.isCrossExamined(seed)
     analysis.budget = options.budget
     func analyzed() throws -> Run {

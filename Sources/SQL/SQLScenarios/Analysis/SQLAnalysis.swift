@@ -12,7 +12,7 @@ extension SQLWorkload: AnalyzedWorkload {
   package func analysis(of recording: Recording, _ scenario: Scenario, _ options: AnalysisOptions)
     -> (any WorkloadAnalysis)?
   {
-    SQLAnalysis(recording, scenario, isThorough: !options.checksOnlyRequired)
+    SQLAnalysis(recording, scenario, options)
   }
 
   package func dataReader(
@@ -28,10 +28,10 @@ private final class SQLAnalysis: WorkloadAnalysis {
   private let evidence: SQLEvidence
   private let recording: Recording
   private let scenario: Scenario
-  private let isThorough: Bool
+  private let options: AnalysisOptions
   /// The final tables are loaded late, so that they do not add to the memory of the metrics.
   private lazy var checks: Result<SQLChecks, any Error> = Result {
-    try SQLChecks(evidence, recording, of: scenario, isThorough: isThorough)
+    try SQLChecks(evidence, recording, of: scenario, options)
   }
   private lazy var unobservedReads: String? = evidence.unobservedReads
   private lazy var constraintReads: String? = evidence.constraintReads
@@ -39,9 +39,9 @@ private final class SQLAnalysis: WorkloadAnalysis {
   let checksTables: Bool = true
   let demands: [Guarantee] = Guarantee.ofSchema
 
-  init?(_ recording: Recording, _ scenario: Scenario, isThorough: Bool) {
+  init?(_ recording: Recording, _ scenario: Scenario, _ options: AnalysisOptions) {
     guard let evidence = SQLEvidence(recording, of: scenario) else { return nil }
-    self.isThorough = isThorough
+    self.options = options
     self.evidence = evidence
     self.recording = recording
     self.scenario = scenario

@@ -9,14 +9,15 @@ import ScenarioFile
 import Simulation
 
 extension SQLChecks {
-  /// Each region's states between its transactions. Empty in a search, which shows no examples.
+  /// Each region's states between its transactions. Empty in a trial, which shows no examples.
   var regionStates: [(view: RowHistory.View, positions: [Int])] {
-    guard scenario.stateBudget == nil, let history else { return [] }
+    guard explainsRules, let history else { return [] }
     return history.regions.map(history.view(of:)).map { ($0, $0.transactionEnds) }
   }
 
   /// The states within the step that began a violation. Only one of its transactions is the cause.
   func states(within onset: RuleCourse.Onset) -> [(view: RowHistory.View, positions: [Int])] {
+    guard explainsRules else { return [] }
     let step = onset.state.changes
     let inner = onset.view.transactionEnds.filter { step.contains($0) && $0 > step.lowerBound }
     return [(onset.view, [step.lowerBound] + inner + [step.upperBound])]

@@ -193,8 +193,8 @@ extension SQLChecks {
   private func rowsAnomaly(
     _ invariant: Invariant, _ offence: FinalResults.Entry, _ conclusion: String
   ) -> Anomaly {
-    // An explanation runs the whole query, and a search shows no examples.
-    let final: FinalTables? = scenario.stateBudget == nil ? databases[offence.database].tables : nil
+    // An explanation runs the whole query, and a trial shows no examples.
+    let final: FinalTables? = explainsRules ? databases[offence.database].tables : nil
     let result: FinalTables.QueryResult =
       (try? final?.explainedResult(of: invariant, seed: recording.seed)) ?? offence.result
     let discarded = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }

@@ -19,6 +19,7 @@ final class SQLChecks {
   let databases: [(regions: String, tables: FinalTables)]
   /// Whether rules that do not say `when: always` get their whole budget.
   let isThorough: Bool
+  let explainsRules: Bool
   /// A run that is not thorough looks for the first failure of only one invariant.
   var hasExplainedInvariant: Bool = false
   let scenario: Scenario
@@ -37,11 +38,15 @@ final class SQLChecks {
   /// Counterexamples are built for this many violations of each check. The rest are only counted.
   private static let mostExamples = 3
 
-  init(_ evidence: SQLEvidence, _ recording: Recording, of scenario: Scenario, isThorough: Bool)
+  init(
+    _ evidence: SQLEvidence, _ recording: Recording, of scenario: Scenario,
+    _ options: AnalysisOptions
+  )
     throws
   {
     self.scenario = scenario
-    self.isThorough = isThorough
+    isThorough = !options.checksOnlyRequired
+    explainsRules = options.explainsRules && scenario.stateBudget == nil
     self.evidence = evidence
     self.recording = recording
     let regions = evidence.regions

@@ -234,7 +234,7 @@ final class TrialReplays: TrialJudge {
   private func run(_ trial: ConflictTrial, _ setup: TrialSetup, checksErrors: Bool = false)
     -> Outcome
   {
-    var options: RunOptions = .forSearching
+    var options: RunOptions = .forTrials
     options.checksOnlyRequired = !checksErrors
     var outcome: Outcome = Outcome()
     runs += 1

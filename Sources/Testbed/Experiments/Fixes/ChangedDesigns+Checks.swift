@@ -96,7 +96,11 @@ extension ChangedDesigns {
       names += search.pairs.flatMap(\.transactions)
       names += search.gaps.filter { $0.kind == .guardNotReached }.compactMap(\.transaction)
     }
-    if names.isEmpty { names = Self.transactionsInCounterexamples(of: design.run) }
+    if names.isEmpty, !design.run.brokenRules.isEmpty {
+      do { names = Self.transactionsInCounterexamples(of: try design.explainedRun.get()) } catch {
+        record(error, of: changes)
+      }
+    }
     return names.distinct.sorted()
   }
 

@@ -89,8 +89,7 @@ final class ChangedDesigns {
   /// Runs a design with only the checks that its promises and rules need.
   static func run(_ design: Scenario, isCancelled: @escaping @Sendable () -> Bool) throws -> Run {
     guard !isCancelled() else { throw CancellationError() }
-    var options: RunOptions = .forSearching
-    options.checksOnlyRequired = true
+    var options: RunOptions = .forTrials
     options.isCancelled = isCancelled
     return try Runner.run(design, seed: design.seed, options).run
   }

@@ -43,11 +43,9 @@ struct KnownConflicts {
 extension ConflictSearch.Conflict {
   /// Whether its script breaks its rule in another version of its design.
   func occurs(in version: Scenario) throws -> Bool {
-    var options: RunOptions = .forSearching
-    options.checksOnlyRequired = true
     var script: Scenario = try version.changed(by: overrides)
     script.stateBudget = TrialReplays.stateBudget
-    let run: Run = try Runner.run(script, seed: version.seed, options).run
+    let run: Run = try Runner.run(script, seed: version.seed, .forTrials).run
     return run.brokenRules.contains { $0.name == check && !run.excuses(check) }
   }
 }

@@ -2,6 +2,7 @@
 // then runs only once.
 
 import Analysis
+import Running
 import ScenarioFile
 import Simulation
 
@@ -81,6 +82,13 @@ final class TestedDesign {
       }
       return nil
     }
+
+  /// The same run with the counterexamples of its broken rules.
+  private(set) lazy var explainedRun: Result<Run, any Error> = Result {
+    var options: RunOptions = .forTrials
+    options.explainsRules = true
+    return try Runner.run(scenario, seed: run.seed, options).run
+  }
 
   private let scenario: Scenario
   /// A search that ran to its end, and so serves every purpose.

@@ -59,10 +59,7 @@ struct Circumstances: Sendable {
       let raft: Setting = Setting(.map([])).with("kind", .word("raft"))
       serial = try base.applying(base.replacingStrategy(with: raft).changes)
     } catch { return false }
-    var options: RunOptions = .forSearching
-    options.checksOnlyRequired = true
-    options.checksRecovery = false
-    return try Runner.run(serial, seed: seed, options).run.checks.contains {
+    return try Runner.run(serial, seed: seed, .forTrials).run.checks.contains {
       $0.name == name && $0.verdict.validity == .violated
     }
   }
@@ -73,6 +70,7 @@ struct Circumstances: Sendable {
     guard basis(in: run) == .expected else { return basis(in: run) == .promised }
     var options: RunOptions = .forSearching
     options.checksRecovery = !scenario.invariants.contains { $0.name == name }
+    options.explainsRules = false
     let again = try Runner.run(scenario.derived(for: .unpredicted), seed: run.seed, options)
     return basis(in: again.run) == .promised
   }

@@ -22,6 +22,8 @@ public struct RunOptions: Sendable {
   /// Whether to check only the guarantees that a decision depends on, which are the promised,
   /// expected and required ones. A guarantee that another promise implies is skipped.
   package var checksOnlyRequired = false
+  /// Whether to look for the transactions behind a broken SQL rule. The verdicts do not depend on it.
+  package var explainsRules: Bool = true
   /// Whether to check the replicas' invariants after every input. Otherwise `checksInvariants(seed:regions:)` picks some runs.
   package var checksInvariants = RunOptions.isDebug
   /// The point at which the run forks with different randomness, or nil to follow the seed
@@ -103,6 +105,15 @@ public struct RunOptions: Sendable {
     options.checksInvariants = false
     options.probesRecovery = false
     options.testsFailingNodes = false
+    return options
+  }
+
+  /// The options for a trial, which only tells whether the rules and the promises hold.
+  package static var forTrials: RunOptions {
+    var options: RunOptions = .forSearching
+    options.checksOnlyRequired = true
+    options.checksRecovery = false
+    options.explainsRules = false
     return options
   }
 }
