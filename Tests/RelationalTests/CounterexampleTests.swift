@@ -21,6 +21,38 @@ import Testing
     #expect(calls.compactMap { $0.firstMatch(of: /pump=(\d)/)?.1 } == ["1", "3", "2"])
   }
 
+  /// The first parcel only fills the van. Many calls on other vans can come between it and the race.
+  @Test(arguments: [0, 20]) func aPreparingCallIsShownAndNotBlamed(bystanders: Int) throws {
+    let others = (0..<bystanders).map {
+      "  - {at: \(100 + 20 * $0)ms, client: a/0, transaction: load, params: {id: \(10 + $0), van: \(2 + $0)}}\n"
+    }
+    let run = try simulate(
+      """
+      regions: [a]
+      strategy: {preset: postgres-streaming}
+      duration: 2s
+      workload:
+        kind: sql
+        clients-per-region: 2
+        schema: CREATE TABLE parcels (id integer PRIMARY KEY, van integer NOT NULL)
+        transactions:
+          - name: load
+            params: {id: serial, van: {range: [1, 40]}}
+            sql: |
+              SELECT count(*) AS n FROM parcels WHERE van = :van;
+              ABORT IF :n >= 2;
+              INSERT INTO parcels VALUES (:id, :van);
+      invariants: [{name: room, sql: SELECT van FROM parcels GROUP BY van HAVING count(*) > 2}]
+      script:
+        - {at: 0s, client: a/0, transaction: load, params: {id: 1, van: 1}}
+      \(others.joined())  - {at: 1s, client: a/0, transaction: load, pauses: [{after: 1, until: 1200ms}], params: {id: 2, van: 1}}
+        - {at: 1100ms, client: a/1, transaction: load, params: {id: 3, van: 1}}
+      """)
+    let lines = try Self.anomaly("room", in: run).explanation
+    #expect(lines.compactMap { $0.firstMatch(of: /^T\d = load\(id=(\d+)/)?.1 } == ["1", "2", "3"])
+    #expect(lines.contains { $0.contains("between T2 and T3: they wrote different rows") })
+  }
+
   @Test(.slow, arguments: ["crdt", "quorum", "crdt counters"])
   func aTrialHasTheSameVerdictsWithoutExplanations(design: String) throws {
     let scenario = try loadFirst(

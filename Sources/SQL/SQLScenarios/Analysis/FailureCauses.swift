@@ -61,18 +61,26 @@ struct FailureCauses {
       all = crossing + (rival.map { [$0] } ?? earlierPair(before: crossing[0]))
     }
     all = (all + ordered).distinct
-    // A drawn load can have any number of such calls, such as every sale before the one too many.
-    if checks.scenario.script != nil { all += try otherNecessaryCalls() }
+    // Of many such calls, as of all sales before the one too many, none explains more than another.
+    let others: [Int64] = try otherNecessaryCalls()
+    if all.count + others.count <= SQLEvidence.mostShownCalls { all += others }
   }
 
-  /// Returns the latest calls outside `all` without whose changes of further rows the rule holds.
+  /// Returns the calls outside `all` without which the rule holds. It is empty if there are too many to test.
   private func otherNecessaryCalls() throws -> [Int64] {
-    let shownRows: Set<Key> = Set(all.flatMap(evidence.writes(of:)).map(\.key))
-    let others: [RowHistory.Change] = failure.earlier.filter {
-      watch.isWatched($0.key) && !shownRows.contains($0.key)
+    let watched: [RowHistory.Change] = (failure.earlier + failure.changes).filter {
+      watch.isWatched($0.key)
     }
-    return try others.reversed().compactMap(\.call).distinct.prefix(Self.mostTestedCalls).filter {
-      call in try holds(without: others.filter { $0.call == call })
+    let keys: Set<Key> = Set(reading.keys)
+    let lists: [[Int64]] = [watched, watched.filter { keys.contains($0.key) }].map {
+      $0.compactMap(\.call).distinct.filter { !all.contains($0) }
+    }
+    return try (lists.first { $0.count <= Self.mostTestedCalls } ?? []).filter { call in
+      let own: [RowHistory.Change] = watched.filter { $0.call == call }
+      let canTakeBack: Bool = own.allSatisfy { change in
+        watched.last { $0.key == change.key }?.call == call
+      }
+      return try canTakeBack && holds(without: own)
     }
   }
 

@@ -6,6 +6,7 @@ import SQLTypes
 import Simulation
 
 extension SQLEvidence {
+  static let mostShownCalls: Int = 3
   /// The most transactions of requests that a counterexample lists.
   private static let mostListed: Int = 12
   private static let mostOtherWriters: Int = 3
@@ -70,12 +71,11 @@ extension SQLEvidence {
       return
         "A failover lost the commit of T\(lost + 1), so T\(later + 1) started from the row as it was before"
     }
-    let rows: [Int] = calls.prefix(2).map { Int($0) - 1 }
+    let (first, second): (Int, Int) = racingPair(among: calls)
+    let rows: [Int] = [first, second].map { Int(calls[$0]) - 1 }
     let written: [Set<Key>] = rows.map { Set(record.writes(of: $0).map(\.key)) }
     let shareRow: Bool = written.reduce(0) { $0 + $1.count } > Set(written.joined()).count
-    let overlap: Bool = zip(rows, rows.dropFirst()).contains {
-      history.calls[$1] < history.returns[$0]
-    }
+    let overlap: Bool = history.calls[rows[1]] < history.returns[rows[0]]
     let reason: String =
       if Set(rows.map { history.regions[$0] }).count == 1, !overlap {
         "they ran one after another, so their own checks had to stop them"
@@ -86,7 +86,17 @@ extension SQLEvidence {
       } else {
         "each write found the row as the one before it had left it"
       }
-    return "The database saw no conflict between T1 and T2: \(reason)"
+    return "The database saw no conflict between T\(first + 1) and T\(second + 1): \(reason)"
+  }
+
+  /// Returns the positions of the last two calls that overlap, or else of the last two in different regions. Earlier calls may
+  /// only prepare the rows.
+  private func racingPair(among calls: [Int64]) -> (Int, Int) {
+    precondition(calls.count > 1, "a race has two calls")
+    let rows: [Int] = calls.map { Int($0) - 1 }
+    let pairs: [(Int, Int)] = rows.indices.flatMap { second in (0..<second).map { ($0, second) } }
+    return pairs.last { history.calls[rows[$1]] < history.returns[rows[$0]] }
+      ?? pairs.last { history.regions[rows[$0]] != history.regions[rows[$1]] } ?? pairs[0]
   }
 
   /// Returns the positions of an acknowledged call, and of a later one that has replaced the same version of a row.

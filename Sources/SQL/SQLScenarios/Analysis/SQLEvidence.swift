@@ -326,7 +326,8 @@ struct SQLEvidence: Sendable {
     let candidates =
       known ?? (last.map { [$0.loser, $0.winner] } ?? [])
       + (keys.count > 1 || last == nil ? writers : [])
-    let calls = candidates.filter { $0 > 0 }.distinct(by: request(of:)).prefix(3).sorted()
+    let calls = candidates.filter { $0 > 0 }.distinct(by: request(of:)).prefix(Self.mostShownCalls)
+      .sorted()
     func label(_ call: Int64) -> String {
       calls.firstIndex { request(of: $0) == request(of: call) }.map { "T\($0 + 1)" }
         ?? describe(call: call)
