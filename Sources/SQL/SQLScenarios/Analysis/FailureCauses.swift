@@ -75,10 +75,12 @@ struct FailureCauses {
     let lists: [[Int64]] = [watched, watched.filter { keys.contains($0.key) }].map {
       $0.compactMap(\.call).distinct.filter { !all.contains($0) }
     }
+    // The change of a shown row can carry the values of the shown calls, as after a merge.
+    let shownRows: Set<Key> = Set(all.flatMap(evidence.writes(of:)).map(\.key))
     return try (lists.first { $0.count <= Self.mostTestedCalls } ?? []).filter { call in
       let own: [RowHistory.Change] = watched.filter { $0.call == call }
       let canTakeBack: Bool = own.allSatisfy { change in
-        watched.last { $0.key == change.key }?.call == call
+        !shownRows.contains(change.key) && watched.last { $0.key == change.key }?.call == call
       }
       return try canTakeBack && holds(without: own)
     }
