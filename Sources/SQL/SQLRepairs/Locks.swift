@@ -1,6 +1,6 @@
 // Makes the racing calls take turns. The candidates lock, in this order:
 //
-//   1. the rows that were read, and then those together with the rows that are written;
+//   1. the rows that were read, first alone and then with the rows that are written;
 //   2. a parent row that the calls share, because a search that finds no row has none to lock;
 //   3. their shared key, with an advisory lock;
 //   4. a constant.
@@ -89,7 +89,7 @@ struct Locks {
       lock(first, where: condition, in: outline))
   }
 
-  /// Returns the keys of the rows that depend on some reads of one table, and that a call changes in that table.
+  /// Returns the keys of the rows that a call updates or deletes because of its reads of the same table.
   private static func updatedRows(of group: [DependentSteps]) -> [[TableAccess.Equality]] {
     group.flatMap(\.writes).filter {
       $0.tablePosition == group[0].read.tablePosition && $0.write?.kind != .insert

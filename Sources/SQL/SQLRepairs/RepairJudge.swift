@@ -17,7 +17,7 @@ final class RepairJudge {
     case changesSerialRuns
     case locksThroughPause
     case endsLikeNoSerialOrder
-    /// Retries are no cure, because the calls first wait for the server to notice it.
+    /// Retries do not excuse a deadlock, because its calls wait until the server detects it.
     case addsDeadlock
     case hasNewError
     case delaysUnrelatedCalls

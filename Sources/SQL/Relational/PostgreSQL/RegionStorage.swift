@@ -9,7 +9,7 @@ import Storage
 /// The committed rows of one region.
 final class RegionStorage: SQLStorage {
   private struct DecodedRow {
-    /// It retains the address.
+    /// Holding this array keeps another row from getting its address.
     let stored: [Datum]
     let row: [SQLValue]
   }

@@ -61,7 +61,7 @@ struct FailureCauses {
       all = crossing + (rival.map { [$0] } ?? earlierPair(before: crossing[0]))
     }
     all = (all + ordered).distinct
-    // Of many such calls, as of all sales before the one too many, none explains more than another.
+    // Further calls are shown only if all of them fit. One of many earlier sales explains nothing.
     let others: [Int64] = try otherNecessaryCalls()
     if all.count + others.count <= SQLEvidence.mostShownCalls { all += others }
   }

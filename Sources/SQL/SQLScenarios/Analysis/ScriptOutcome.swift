@@ -39,7 +39,7 @@ package struct ScriptOutcome {
   package let changes: [RowChange]
   /// The number of statements that waited for a lock.
   package let lockWaits: Int
-  /// It includes those whose victim has started again.
+  /// The number of deadlocks, including those that a retry has overcome.
   package let deadlocks: Int
 
   /// Returns nil unless the run has a SQL workload, and a region has survived.
