@@ -26,6 +26,21 @@ import Testing
     #expect(Set(Self.ranked.map(\.1)).count == Self.groups.count)
   }
 
+  @Test func packedValuesAreReadOneByOne() {
+    let data = Self.groups.map { $0[0] }
+    var read: [Datum] = []
+    Datum(packing: -1, 2, [Datum(packing: 3, 4, data), 5]).unpack { first, second, outer in
+      read += [.integer(first), .integer(second)]
+      outer.unpack { third, fourth, inner in
+        read += [.integer(third), .integer(fourth)]
+        while !inner.isAtEnd { read.append(inner.datum()) }
+      }
+      read += [.integer(outer.integer()), outer.datum()]
+    }
+    let head: [Datum] = [-1, 2, 3, 4]
+    #expect(read == head + data + [5, .null])
+  }
+
   @Test func wireForm() throws {
     let data: [Datum?] = [nil] + Self.ranked.map(\.1)
     #expect(try JSONDecoder().decode([Datum?].self, from: JSONEncoder().encode(data)) == data)

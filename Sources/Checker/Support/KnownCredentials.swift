@@ -20,7 +20,8 @@ package struct KnownCredentials: Sendable, Hashable {
   }
 
   private static func literal(_ text: String) -> String {
-    "'\(text.replacing("'", with: "''"))'"
+    let hasQuote: Bool = text.utf8.contains(UInt8(ascii: "'"))
+    return "'\(hasQuote ? text.replacing("'", with: "''") : text)'"
   }
 
   private static func contents(of literal: String) -> ArraySlice<UInt8> {

@@ -59,16 +59,4 @@ extension String {
   package func hasLine(_ line: String) -> Bool {
     utf8.split(separator: UInt8(ascii: "\n")).contains { $0.elementsEqual(line.utf8) }
   }
-
-  /// Compares bytes, whereas `==` ignores the Unicode form. Copies of one string compare at once.
-  package func hasSameBytes(as other: String) -> Bool {
-    var left: String = self
-    var right: String = other
-    return left.withUTF8 { left in
-      right.withUTF8 { right in
-        left.count == right.count
-          && (left.baseAddress == right.baseAddress || left.elementsEqual(right))
-      }
-    }
-  }
 }

@@ -67,13 +67,13 @@ package enum SQLValue: Sendable {
 
   @inline(never) private func compareOthers(_ other: SQLValue) -> Int {
     switch (self, other) {
-    case (.text(let left), .text(let right)): order(bytesOf: left, right)
+    case (.text(let left), .text(let right)): compareBytes(left, right)
     case (.padded, .padded): order(trimmed.utf8, other.trimmed.utf8, by: order)
     case (.caseless, .caseless): lowercased.compare(other.lowercased)
     case (.numeric(let left), .numeric(let right)): left.compare(right)
     case (.boolean(let left), .boolean(let right)): order(left ? 1 : 0, right ? 1 : 0)
     case (.float(let left), .float(let right)): order(left, right)
-    case (.bytes(let left), .bytes(let right)): order(left, right, by: order)
+    case (.bytes(let left), .bytes(let right)): compareBytes(left, right)
     case (.interval(let left), .interval(let right)): order(left.length, right.length)
     case (.document(let left), .document(let right)): left.compare(right, isRoot: true)
     case (.list(let left), .list(let right)): order(left, right) { $0.compare($1) }
@@ -142,12 +142,6 @@ extension SQLValue: Hashable {
 
 func order<Value: Comparable>(_ left: Value, _ right: Value) -> Int {
   left < right ? -1 : left == right ? 0 : 1
-}
-
-private func order(bytesOf left: String, _ right: String) -> Int {
-  var left: String = left
-  var right: String = right
-  return left.withUTF8 { left in right.withUTF8 { order(left, $0, by: order) } }
 }
 
 /// Compares element by element. A prefix comes first.

@@ -155,6 +155,7 @@ extension SQLType.Kind {
 
   /// A hyphen can follow any group of four digits.
   private static func uuid(from text: String) -> String? {
+    guard text.utf8.withContiguousStorageIfAvailable(isStandardUUID) != true else { return text }
     var scanner = TextScanner(text)
     let hasBraces = scanner.accept("{")
     var result: [UInt8] = []
@@ -169,6 +170,15 @@ extension SQLType.Kind {
     }
     guard !hasBraces || scanner.accept("}"), scanner.isAtEnd else { return nil }
     return String(decoding: result, as: UTF8.self)
+  }
+
+  private static func isStandardUUID(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
+    bytes.count == 36
+      && bytes.indices.allSatisfy { place in
+        let isBetweenGroups: Bool = place == 8 || place == 13 || place == 18 || place == 23
+        return isBetweenGroups
+          ? bytes[place] == 45 : bytes[place] &- 48 < 10 || bytes[place] &- 97 < 6
+      }
   }
 
   // MARK: Arrays

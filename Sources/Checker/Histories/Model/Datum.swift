@@ -46,11 +46,11 @@ extension Datum: Hashable, Comparable {
   @usableFromInline func equals(_ other: Datum) -> Bool {
     switch self {
     case .text(let own):
-      guard case .text(let other) = other, own.utf8.count == other.utf8.count else { return false }
-      return Self.withBytes(of: own, other) { $0.elementsEqual($1) }
+      guard case .text(let other) = other else { return false }
+      return own.hasSameBytes(as: other)
     case .blob(let own):
-      guard case .blob(let other) = other else { return false }
-      return own == other
+      guard case .blob(let other) = other, own.count == other.count else { return false }
+      return compareBytes(own, other) == 0
     case .null, .integer, .real: break
     }
     return switch (canonical, other.canonical) {
@@ -61,16 +61,6 @@ extension Datum: Hashable, Comparable {
     }
   }
 
-  /// Compares the bytes of two texts, which is several times as fast as through `utf8`.
-  @inline(__always) private static func withBytes(
-    of first: String, _ second: String,
-    _ compare: (UnsafeBufferPointer<UInt8>, UnsafeBufferPointer<UInt8>) -> Bool
-  ) -> Bool {
-    var first: String = first
-    var second: String = second
-    return first.withUTF8 { first in second.withUTF8 { compare(first, $0) } }
-  }
-
   @usableFromInline func precedes(_ other: Datum) -> Bool {
     switch (canonical, other.canonical) {
     case (.integer(let own), .integer(let other)): own < other
@@ -79,9 +69,8 @@ extension Datum: Hashable, Comparable {
     // them all. There the greatest integers are rounded up to it, and still come first.
     case (.integer(let own), .real(let other)): Double(own) <= other
     case (.real(let own), .integer(let other)): own < Double(other)
-    case (.text(let own), .text(let other)):
-      Self.withBytes(of: own, other) { $0.lexicographicallyPrecedes($1) }
-    case (.blob(let own), .blob(let other)): own.lexicographicallyPrecedes(other)
+    case (.text(let own), .text(let other)): compareBytes(own, other) < 0
+    case (.blob(let own), .blob(let other)): compareBytes(own, other) < 0
     case (let own, let other): own.rank < other.rank
     }
   }

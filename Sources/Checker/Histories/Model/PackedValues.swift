@@ -3,7 +3,7 @@
 // Each value is a tag byte and its content. Integers and lengths are zigzag varints. A whole real stays a real.
 
 extension Datum {
-  private enum Tag: UInt8 { case null, integer, real, text, blob }
+  fileprivate enum Tag: UInt8 { case null, integer, real, text, blob }
 
   /// A blob of two integers followed by a list of values.
   package init(packing first: Int64, _ second: Int64, _ values: [Datum]) {
@@ -69,10 +69,10 @@ extension Datum {
   package var unpacked: (first: Int64, second: Int64, values: [Datum])? {
     guard case .blob(let bytes) = self else { return nil }
     return bytes.withUnsafeBufferPointer { buffer in
-      var reader: Reader = Reader(buffer: buffer)
+      var reader: PackedValues = PackedValues(buffer: buffer)
       guard let first = reader.varint(), let second = reader.varint() else { return nil }
       // The first pass validates and counts the values, so that the array is allocated once.
-      var counter: Reader = reader
+      var counter: PackedValues = reader
       var count: Int = 0
       while !counter.isAtEnd {
         guard counter.next() != nil else { return nil }
@@ -85,15 +85,44 @@ extension Datum {
     }
   }
 
-  /// Reads values from a buffer, whose contents can be anything.
-  private struct Reader {
-    let buffer: UnsafeBufferPointer<UInt8>
-    var position: Int = 0
+  /// Lends the contents of such a blob, without an array for its values. It does nothing for any other value.
+  package func unpack(_ body: PackedValues.Reading) {
+    guard case .blob(let bytes) = self else { return }
+    bytes.withUnsafeBufferPointer { PackedValues.read($0, body) }
+  }
 
-    var isAtEnd: Bool { position >= buffer.count }
+  /// Reads values from a buffer, whose contents can be anything.
+  package struct PackedValues {
+    package typealias Reading = (_ first: Int64, _ second: Int64, inout PackedValues) -> Void
+
+    fileprivate let buffer: UnsafeBufferPointer<UInt8>
+    fileprivate var position: Int = 0
+
+    package var isAtEnd: Bool { position >= buffer.count }
+
+    fileprivate static func read(_ buffer: UnsafeBufferPointer<UInt8>, _ body: Reading) {
+      var values: PackedValues = PackedValues(buffer: buffer)
+      if let first = values.varint(), let second = values.varint() { body(first, second, &values) }
+    }
+
+    /// Returns the next value. Those from a malformed one on, and those after the end, are NULL.
+    package mutating func datum() -> Datum {
+      if let (tag, number) = next() { return value(tag, number) }
+      position = buffer.count
+      return .null
+    }
+
+    /// Returns 0 unless the next value is an integer.
+    package mutating func integer() -> Int64 { datum().integer ?? 0 }
+
+    /// Lends the contents of the next value, which is itself a list of packed values.
+    package mutating func unpack(_ body: Reading) {
+      guard let (tag, length) = next(), tag == .blob else { return position = buffer.count }
+      Self.read(UnsafeBufferPointer(rebasing: buffer[(position - Int(length))..<position]), body)
+    }
 
     /// Passes a value, and returns its tag with its number or length.
-    @inline(__always) mutating func next() -> (tag: Tag, number: Int64)? {
+    @inline(__always) fileprivate mutating func next() -> (tag: Tag, number: Int64)? {
       guard !isAtEnd, let tag = Tag(rawValue: buffer[position]) else { return nil }
       position += 1
       guard let number = tag == .null ? 0 : varint() else { return nil }
@@ -105,7 +134,7 @@ extension Datum {
     }
 
     /// Returns the value that `next` has just passed.
-    @inline(__always) func value(_ tag: Tag, _ number: Int64) -> Datum {
+    @inline(__always) fileprivate func value(_ tag: Tag, _ number: Int64) -> Datum {
       switch tag {
       case .null: return .null
       case .integer: return .integer(number)
@@ -117,7 +146,7 @@ extension Datum {
       }
     }
 
-    @inline(__always) mutating func varint() -> Int64? {
+    @inline(__always) fileprivate mutating func varint() -> Int64? {
       var bits: UInt64 = 0
       var shift: UInt64 = 0
       while !isAtEnd {

@@ -17,9 +17,12 @@ private let rotations: [UInt32] = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6
 
 /// The message digest of RFC 1321.
 func md5(_ message: [UInt8]) -> [UInt8] {
-  var bytes = message + [0x80]
-  while bytes.count % 64 != 56 { bytes.append(0) }
-  bytes += (0..<8).map { UInt8(truncatingIfNeeded: (message.count * 8) >> ($0 * 8)) }
+  var bytes: [UInt8] = Array(repeating: 0, count: (message.count + 8) / 64 * 64 + 64)
+  bytes.replaceSubrange(message.indices, with: message)
+  bytes[message.count] = 0x80
+  for place in 0..<8 {
+    bytes[bytes.count - 8 + place] = UInt8(truncatingIfNeeded: (message.count * 8) >> (place * 8))
+  }
   var state: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476]
   for block in stride(from: 0, to: bytes.count, by: 64) {
     var (a, b, c, d) = (state[0], state[1], state[2], state[3])
@@ -33,7 +36,8 @@ func md5(_ message: [UInt8]) -> [UInt8] {
       default: (mixed, index) = (c ^ (b | ~d), 7 * step)
       }
       let start = block + index % 16 * 4
-      let word: UInt32 = bytes[start..<start + 4].reversed().reduce(0) { $0 << 8 | UInt32($1) }
+      var word: UInt32 = 0
+      for place in 0..<4 { word |= UInt32(bytes[start + place]) << (8 * place) }
       let sum: UInt32 = a &+ mixed &+ sines[step] &+ word
       let rotation = rotations[step / 16 * 4 + step % 4]
       let rotated: UInt32 = sum << rotation | sum >> (32 - rotation)

@@ -131,41 +131,29 @@ extension CRDT.MergedRow {
   }
 
   init(packed: Datum) {
-    let (regions, columns, data) = packed.unpacked ?? (0, 0, [])
-    var reader = Reader(data: data)
-    self.init(updates: [], fields: [], shares: [])
-    updates.reserveCapacity(Int(regions))
-    for _ in 0..<regions {
-      updates.append(
-        Update(
-          sequence: reader.integer(), call: reader.integer(), isDelete: reader.integer() == 1,
-          superseded: reader.integer()))
-    }
-    fields.reserveCapacity(Int(columns))
-    for _ in 0..<columns {
-      let version = Version(reader.integer(), reader.integer())
-      fields.append(Field(version: version, call: reader.integer(), value: reader.datum()))
-    }
-    while reader.position < data.count {
-      var column: [Share] = []
-      column.reserveCapacity(Int(regions))
+    var row: CRDT.MergedRow = CRDT.MergedRow(updates: [], fields: [], shares: [])
+    packed.unpack { regions, columns, values in
+      row.updates.reserveCapacity(Int(regions))
       for _ in 0..<regions {
-        column.append(Share(sum: reader.datum(), cancelled: (reader.integer(), reader.datum())))
+        row.updates.append(
+          Update(
+            sequence: values.integer(), call: values.integer(), isDelete: values.integer() == 1,
+            superseded: values.integer()))
       }
-      shares.append(column)
+      row.fields.reserveCapacity(Int(columns))
+      for _ in 0..<columns {
+        let version = Version(values.integer(), values.integer())
+        row.fields.append(Field(version: version, call: values.integer(), value: values.datum()))
+      }
+      while !values.isAtEnd, regions > 0 {
+        var column: [Share] = []
+        column.reserveCapacity(Int(regions))
+        for _ in 0..<regions {
+          column.append(Share(sum: values.datum(), cancelled: (values.integer(), values.datum())))
+        }
+        row.shares.append(column)
+      }
     }
-  }
-
-  /// Reads packed values in turn. Values after the end are NULL.
-  private struct Reader {
-    let data: [Datum]
-    var position: Int = 0
-
-    mutating func datum() -> Datum {
-      defer { position += 1 }
-      return position < data.count ? data[position] : .null
-    }
-
-    mutating func integer() -> Int64 { datum().integer ?? 0 }
+    self = row
   }
 }

@@ -51,9 +51,9 @@ extension CRDT {
           .init(wall: replaced.major, logical: replaced.minor / Int64(Topology.most) + 1))
       }
       for (write, (row, operation)) in zip(writes, changes) {
-        let assigned = operation.assigned.filter {
-          write.after.exists && !sql.tables[write.after.table].columns[$0.key].isGenerated
-        }
+        let columns: [SQLTable.Column] = sql.tables[write.after.table].columns
+        var assigned: [Int: Datum] = write.after.exists ? operation.assigned : [:]
+        for column in columns.indices where columns[column].isGenerated { assigned[column] = nil }
         sql.record(
           MergedWrite(
             write, origin: entry.origin, version: entry.version, assigned: assigned,

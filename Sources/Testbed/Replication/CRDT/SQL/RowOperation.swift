@@ -58,15 +58,19 @@ extension CRDT {
     }
 
     init(packed: Datum) {
-      let (key, isDelete, data) = packed.unpacked ?? (0, 0, [])
-      self.key = Key(key)
-      self.isDelete = isDelete == 1
-      steps.reserveCapacity(data.count)
-      for step in data {
-        guard let (kind, position, values) = step.unpacked else { continue }
-        steps.append(
-          Step(kind: Step.Kind(rawValue: kind) ?? .assign, position: Int(position), data: values))
+      var (head, steps): ((key: Int64, isDelete: Int64), [Step]) = ((0, 0), [])
+      packed.unpack { key, isDelete, packedSteps in
+        head = (key, isDelete)
+        while !packedSteps.isAtEnd {
+          packedSteps.unpack { kind, position, values in
+            var data: [Datum] = [values.datum()]
+            while !values.isAtEnd { data.append(values.datum()) }
+            steps.append(
+              Step(kind: Step.Kind(rawValue: kind) ?? .assign, position: Int(position), data: data))
+          }
+        }
       }
+      (key, isDelete, self.steps) = (Key(head.key), head.isDelete == 1, steps)
     }
 
     var packed: Datum {
