@@ -49,6 +49,8 @@ import Testing
     ("scanned-row", "SELECT count(*) FROM t WHERE part = 3", 0),
     // A quarter of the 20 matching rows lies in a quarter of the table.
     ("scanned-row", "SELECT id FROM t WHERE plain = 3 LIMIT 5", 100),
+    ("scanned-row", "SELECT id FROM t WHERE plain >= 0 LIMIT 100", 100),
+    ("scanned-row", "SELECT id FROM t WHERE plain < 0 LIMIT 100", 400),
     ("scanned-row", "SELECT count(*) FROM t a JOIN t b ON b.plain = a.id WHERE a.part = 3", 400),
     ("scanned-row", "UPDATE t SET plain = 0 FROM (SELECT 3 AS k) q WHERE t.id = q.k", 0),
     ("scanned-row", "SELECT max(id) FROM t", 1),

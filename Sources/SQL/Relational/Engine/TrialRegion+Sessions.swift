@@ -81,10 +81,11 @@ extension TrialRegion {
 
   /// Whether a client sends a call statement by statement.
   package func canSplit(_ call: Call) -> Bool {
-    guard let isolation = region.sessions?.isolation else { return false }
-    let transaction: SQLTransaction = engine.run.transactions[call.transaction]
-    let isLoneQuery: Bool = transaction.roundTrips == 1 && call.isReadOnly
-    return !isLoneQuery && !isolation.wholeTransactions.contains(transaction.name)
+    guard let sessions = region.sessions else { return false }
+    let all: [SQLTransaction] = engine.run.transactions
+    let isLoneQuery: Bool = call.isReadOnly && all[call.transaction].roundTrips == 1
+    return !isLoneQuery
+      && !sessions.isolation.wholeTransactions.contains(all[call.transaction].name)
   }
 
   /// Whether a call can take a lock that outlasts its transaction.
@@ -142,7 +143,7 @@ extension TrialRegion {
     log.clear()
     let step: Call.Step = Call.Step(
       client: transaction.client, attempt: 0, index: transaction.sentCount - 1, pause: 0)
-    var outcome: Outcome = execute(
+    let outcome: Outcome = execute(
       call.request(step, transaction.isAtLast ? [] : .staysOpen), sequences: sequences)
     switch outcome.execution.progress {
     case .ended: return (.ended(outcome), outcome.draws)
@@ -155,21 +156,21 @@ extension TrialRegion {
   }
 
   private func reply(to transaction: inout SteppedTransaction, after outcome: Outcome) -> Reply {
-    let execution: Execution = outcome.execution
+    let outlook: StatementOutlook? = outcome.execution.outlook
     guard let own = open(transaction.call) else {
       preconditionFailure("an open transaction has a session")
     }
     var access: StatementAccess = newAccess(of: own, &transaction)
     access.searches = outcome.searches
-    guard execution.progress == .open else {
+    guard outcome.execution.progress == .open else {
       transaction.progress = own.commitsAt == nil ? .waitingForLock : .committing
       return own.commitsAt == nil ? .waiting(access) : .open(pause: .zero, access)
     }
     // Only a request has an outlook, and only a request can pause.
     let count: Int? = engine.run.transactions[transaction.call.transaction].roundTrips
     transaction.progress = .idle
-    transaction.isAtLast = execution.outlook?.isLast == true || count == transaction.sentCount + 1
-    return .open(pause: execution.outlook?.pause ?? .zero, access)
+    transaction.isAtLast = outlook?.isLast == true || count == transaction.sentCount + 1
+    return .open(pause: outlook?.pause ?? .zero, access)
   }
 
   /// Returns what a transaction has used since its last reply.
@@ -179,16 +180,20 @@ extension TrialRegion {
     // A transaction gets its session with its first statement.
     let changes: [SessionChange] = own.session?.changes ?? []
     let (locks, known) = (own.backend.locks, transaction.reported)
+    let storage: RegionStorage = sessions.storage
     var access: StatementAccess = StatementAccess()
     access.searchedTables = own.searchedTables
     access.readRows = own.uses.dropFirst(known.uses).map(\.key)
     for change in changes.dropFirst(known.changes) {
       access.changedTables |= 1 << (change.table % 64)
-      access.heldRows += [change.before, change.after].compactMap {
-        sessions.storage.key(ofRow: $0, in: change.table)
+      if let key = storage.key(ofRow: change.before, in: change.table) {
+        access.heldRows.append(key)
+      }
+      if let key = storage.key(ofRow: change.after, in: change.table) {
+        access.heldRows.append(key)
       }
       // A row that cannot be stored fails the commit.
-      let model: TableModel = sessions.storage.schema.tables[change.table]
+      let model: TableModel = storage.schema.tables[change.table]
       guard let values = try? change.after.map(model.data) else { continue }
       access.heldVersions.append(RowImage(table: change.table, writer: 0, values: values))
     }

@@ -10,8 +10,8 @@ package final class TrialRegion {
   package typealias Draws = [String: (start: Int64, count: Int64)]
 
   /// What a call did.
-  package struct Outcome {
-    package var execution: Execution
+  package final class Outcome {
+    package internal(set) var execution: Execution
     /// The rows that it read, also those that it looked for in vain by their key.
     package let reads: [Key]
     package let searches: [RowSearch]
@@ -22,6 +22,15 @@ package final class TrialRegion {
     /// Whether that limit is the one on its steps.
     package let isOutOfSteps: Bool
     package let draws: Draws
+
+    init(
+      execution: consuming Execution, reads: [Key], searches: [RowSearch], visitedRows: Int,
+      limit: String?, isOutOfSteps: Bool, draws: Draws
+    ) {
+      self.execution = execution
+      (self.reads, self.searches, self.visitedRows) = (reads, searches, visitedRows)
+      (self.limit, self.isOutOfSteps, self.draws) = (limit, isOutOfSteps, draws)
+    }
   }
 
   /// SQLite's steps in the time that the executor needs for a row.
@@ -119,8 +128,9 @@ package final class TrialRegion {
       execution.validatedRows += engine.loggedLocks
     }
     let searches: [RowSearch] = engine.takeSearches()
+    let reads: [Key] = execution.reads.map(\.key) + engine.loggedReads
     return Outcome(
-      execution: execution, reads: execution.reads.map(\.key) + engine.loggedReads,
+      execution: execution, reads: reads,
       searches: searchesWholeTables ? searches.map { RowSearch(table: $0.table) } : searches,
       visitedRows: engine.lastWork.steps + steps / Self.stepsPerRow,
       limit: engine.run.exceededLimit.take(), isOutOfSteps: log.isOutOfSteps,

@@ -53,14 +53,15 @@ extension OpenTransaction: SQLConcurrency {
     }
   }
 
-  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int) throws
-    -> [[SQLValue]]
-  {
+  func eachRow(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int,
+    columns: [Int]?, _ body: ([SQLValue]) throws -> Void
+  ) throws {
     if version != .max { try lock(table: table, .accessShare, .wait) }
     hasSearched = true
     searchedTables |= 1 << (table % 64)
     if control == .innodb, version < Self.lockedVersion { pinSnapshot() }
-    guard !versions.isTruncated(table, since: version) else { return [] }
+    guard !versions.isTruncated(table, since: version) else { return }
     let (storage, model): (RegionStorage, TableModel) = (
       region.storage, region.storage.schema.tables[table]
     )
@@ -70,31 +71,33 @@ extension OpenTransaction: SQLConcurrency {
       if control == .shardLocks {
         let found: [[SQLValue]] = try rows(of: table, matching: lookup, values)
         try noteAccess(to: span, finding: found)
-        return found
+        return try found.forEach(body)
       }
       try lock(span)
     }
-    if version < versions.current, storage.isPrimaryKey(lookup, of: table) {
-      guard
-        let old = storage.key(of: table, values).flatMap({
-          versions.row($0, in: table, at: version)
-        })
-      else {
-        return try rows(of: table, matching: lookup, values)
-      }
-      return old.exists ? [try model.row(from: old.values)] : []
+    // A lock on a span or on an index entry compares other columns too.
+    let columns: [Int]? = control == .locking || control == .innodb ? nil : columns
+    let isByKey: Bool = version < versions.current && storage.isPrimaryKey(lookup, of: table)
+    if isByKey, let key = storage.key(of: table, values),
+      let old = versions.row(key, in: table, at: version)
+    {
+      return old.exists ? try body(model.row(from: old.values)) : ()
     }
-    let (present, old): ([[SQLValue]], [Key: RowImage]) = (
-      try rows(of: table, matching: lookup, values), versions.rows(of: table, at: version)
-    )
-    guard !old.isEmpty else { return present }
-    let unchanged: [[SQLValue]] = present.filter {
-      storage.key(ofRow: $0, in: table).flatMap { old[$0] } == nil
+    guard version < versions.current, !isByKey,
+      case let old = versions.rows(of: table, at: version), !old.isEmpty
+    else { return try storage.eachRow(of: table, matching: lookup, values, columns: columns, body) }
+    // The old versions of the changed rows take their places among the others.
+    func precedes(_ left: [SQLValue], _ right: [SQLValue]) -> Bool {
+      model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 } ?? 0 < 0
     }
-    return try (unchanged + old.values.filter(\.exists).map { try model.row(from: $0.values) })
-      .sorted { left, right in
-        model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 } ?? 0 < 0
-      }
+    var waiting: ArraySlice<[SQLValue]> = try old.values.filter(\.exists)
+      .map { try model.row(from: $0.values) }.sorted(by: precedes)[...]
+    try storage.eachRow(of: table, matching: lookup, values, columns: columns) { row in
+      guard storage.key(ofRow: row, in: table).flatMap({ old[$0] }) == nil else { return }
+      while let first = waiting.first, precedes(first, row) { try body(waiting.removeFirst()) }
+      try body(row)
+    }
+    try waiting.forEach(body)
   }
 
   func requireInSnapshot(_ row: [SQLValue], of table: Int) throws {

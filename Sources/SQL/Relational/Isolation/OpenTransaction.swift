@@ -68,15 +68,16 @@ final class OpenTransaction {
   private var freshAtStart: (random: Random, rowID: Int64)
   let now: Int64
 
-  /// Nil while the region has the initial schema.
-  private(set) var resolved: SQLTransaction?
-  var definition: SQLTransaction { resolved ?? region.run.transactions[call.transaction] }
+  /// Its transaction, for the region's version of the schema.
+  private(set) var definition: SQLTransaction
+  private(set) var hasInitialSchema: Bool = true
 
   init(_ call: Call, on backend: Backend, in region: RegionSessions) {
     let run: SQLRun = region.run
     (self.call, self.backend, self.region) = (call, backend, region)
     request = run.request(for: call, log: nil)
-    level = run.transactions[call.transaction].level ?? region.isolation.level
+    definition = run.transactions[call.transaction]
+    level = definition.level ?? region.isolation.level
     fresh = (run.random(of: call, in: region.engine.region), call.number << 28)
     (freshAtStart, draws) = (fresh, RegionSequences.Draws(call: call.number))
     (now, trace) = (
@@ -93,7 +94,8 @@ final class OpenTransaction {
     if session == nil, region.engine.changesSchema {
       try lockSchema(.accessShare)
       if region.engine.version > 0 || !definition.fitsInitialSchema {
-        resolved = try region.run.transaction(call.transaction, in: region.engine.version)
+        definition = try region.run.transaction(call.transaction, in: region.engine.version)
+        hasInitialSchema = false
       }
     }
     if session == nil, let program = definition.program {
@@ -198,6 +200,10 @@ final class OpenTransaction {
     return answer
   }
 
+  func rememberingCount(_ count: () -> Int) -> Int {
+    readsAnew ? count() : Int(rememberingNumber { Int64(count()) })
+  }
+
   func rememberingNumber(_ ask: () -> Int64) -> Int64 {
     if let known = journal.replayed() { return known.number }
     let number: Int64 = ask()
@@ -219,6 +225,8 @@ extension OpenTransaction: SQLStorage {
     try region.storage.value(
       of: table, matching: lookup, values, skipping: count, isDescending: isDescending)
   }
+
+  var streamsRows: Bool { true }
 
   func approximateRowCount(of table: Int) -> Int { region.storage.approximateRowCount(of: table) }
 

@@ -155,7 +155,7 @@ final class RegionSessions: SQLSessions {
       if let request = transaction.request { engine.end(request, of: call, in: &execution) }
       // Reports name the variables as the initial schema has them.
       transaction.trace.variables =
-        transaction.resolved == nil ? transaction.run?.variables ?? [] : []
+        transaction.hasInitialSchema ? transaction.run?.variables ?? [] : []
       run.record(transaction.trace, of: call)
       execution.needs = transaction.shardAccesses.collected.map {
         StatementNeeds(accesses: $0.distinct, areLocks: true)

@@ -11,7 +11,9 @@ final class RegionStorage: SQLStorage {
   private struct DecodedRow {
     /// Holding this array keeps another row from getting its address.
     let stored: [Datum]
-    let row: [SQLValue]
+    /// A column that no query has used is NULL.
+    var row: [SQLValue]
+    var isWhole: Bool = false
   }
 
   /// Nil for queries on the final rows.
@@ -22,8 +24,8 @@ final class RegionStorage: SQLStorage {
   /// For each table, the key that was asked for last. A statement asks for the same one several times.
   private var last: [(values: [SQLValue], key: Key?)?] = []
   /// The rows that were read lately, by the address of their stored values.
-  private var decoded: [Int: DecodedRow] = [:]
-  private static let mostDecoded: Int = 8_192
+  private var decoded: [IntegerKey: DecodedRow] = [:]
+  private static let mostDecoded: Int = 32_768
   /// Nil unless the search for conflicts needs them.
   var searches: [RowSearch]?
   /// If set, queries see only these rows of each table.
@@ -151,11 +153,24 @@ final class RegionStorage: SQLStorage {
   }
 
   func key(ofRow row: [SQLValue]?, in table: Int) -> Key? {
-    row.flatMap { row in key(of: table, schema.tables[table].key.map { row[$0] }) }
+    guard let row else { return nil }
+    let columns: [Int] = schema.tables[table].key
+    return columns.count == 1
+      ? key(of: table, integer: row[columns[0]]) ?? key(of: table, [row[columns[0]]])
+      : key(of: table, columns.map { row[$0] })
+  }
+
+  /// For a key of one column. Returns nil unless that is an integer, which needs no conversion.
+  private func key(of table: Int, integer value: SQLValue) -> Key? {
+    guard case .integer(let whole) = value, case let model = schema.tables[table],
+      model.integerRanges[model.primaryKey.first ?? model.columns.count] != nil
+    else { return nil }
+    return run.rows.key(of: RowIdentity(table: table, key: .integer(whole)))
   }
 
   /// Returns nil if no row can have the key.
   func key(of table: Int, _ values: [SQLValue]) -> Key? {
+    if values.count == 1, let key = key(of: table, integer: values[0]) { return key }
     while last.count <= table { last.append(nil) }
     if last[table]?.values == values { return last[table]?.key }
     let key = find(in: table, values)
@@ -182,21 +197,28 @@ final class RegionStorage: SQLStorage {
 
   /// Returns the values of a stored row. A version that was read lately is not parsed again.
   ///
-  /// - Parameter columns: If set, the other columns are NULL.
-  private func values(of stored: [Datum], in model: TableModel, columns: [Int]? = nil) throws
+  /// - Parameter columns: If set, the other columns may be NULL.
+  private func values(of stored: [Datum], in model: TableModel, columns: [Int]?) throws
     -> [SQLValue]
   {
-    if let columns {
-      var row: [SQLValue] = Array(copying: .null, count: stored.count)
-      for column in columns { row[column] = try model.value(of: stored[column], inColumn: column) }
-      return row
+    let address = IntegerKey(stored.withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) })
+    let known: DecodedRow? = decoded[address]
+    if let known,
+      known.isWhole || columns?.allSatisfy({ known.row[$0].isNull == stored[$0].isNull }) == true
+    {
+      return known.row
     }
-    let address: Int = stored.withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) }
-    if let known = decoded[address] { return known.row }
+    var own: DecodedRow =
+      known ?? DecodedRow(stored: stored, row: Array(copying: .null, count: stored.count))
+    func decode(_ column: Int) throws {
+      guard own.row[column].isNull else { return }
+      own.row[column] = try model.value(of: stored[column], inColumn: column)
+    }
+    try columns?.forEach(decode) ?? stored.indices.forEach(decode)
+    own.isWhole = columns == nil
     if decoded.count == Self.mostDecoded { decoded.removeAll(keepingCapacity: true) }
-    let row: [SQLValue] = try model.row(from: stored)
-    decoded[address] = DecodedRow(stored: stored, row: row)
-    return row
+    decoded[address] = own
+    return own.row
   }
 
   /// Returns nil if a column of the type cannot have the value.
@@ -237,17 +259,17 @@ final class RegionStorage: SQLStorage {
     }
     guard case (var identity, let data)? = bindings(of: lookup, values, in: model) else { return }
     if searches != nil { note(lookup, data, in: table) }
-    let readsCommitted: Bool = transaction == nil && cache.postponed[table] != nil
-    if readsCommitted, lookup.range == nil, let columns = lookup.plainColumns,
-      let found = cache.rows(of: table, with: data, in: columns)
-    {
+    if let found = indexedRows(of: table, matching: lookup, data) {
       for row in found { try body(self.values(of: row, in: model, columns: wanted)) }
       return
     }
     let connection: Connection = connection(reading: table)
     let width: Int = cache.tables[table].columns.count
-    // The cache has the whole rows, which it may have decoded before.
-    let fetchesKeys: Bool = readsCommitted && wanted == nil
+    // Transactions read the same rows again and again, so they parse a text once. SQLite is quicker at all other values.
+    let parsesText: Bool =
+      wanted.map { sequences != nil && $0.contains { model.type(ofColumn: $0).needsParsing } }
+      ?? true
+    let fetchesKeys: Bool = parsesText && transaction == nil && cache.postponed[table] != nil
     let columns: [Int] = fetchesKeys ? model.key : wanted ?? Array(0..<width)
     if let wanted { identity += [.max - 1] + wanted }
     // The body can run the same search, which then needs a statement of its own.
@@ -262,7 +284,8 @@ final class RegionStorage: SQLStorage {
     func row() throws -> [SQLValue] {
       if fetchesKeys {
         let key: [Datum] = columns.indices.map { query.datum(Int32($0)) }
-        return try self.values(of: cache.committedValues(withKey: key, in: table), in: model)
+        let stored: [Datum] = cache.committedValues(withKey: key, in: table)
+        return try self.values(of: stored, in: model, columns: wanted)
       }
       var row: [SQLValue] = Array(copying: .null, count: width)
       for (place, column) in columns.enumerated() {
@@ -280,6 +303,35 @@ final class RegionStorage: SQLStorage {
     if let failure { throw failure }
   }
 
+  /// Returns nil if only SQLite can answer the search.
+  private func indexedRows(of table: Int, matching lookup: RowLookup, _ values: [Datum])
+    -> [[Datum]]?
+  {
+    guard transaction == nil, lookup.range == nil, let columns = lookup.plainColumns else {
+      return nil
+    }
+    return cache.rows(of: table, with: values, in: columns)
+  }
+
+  var streamsRows: Bool { visibleRows == nil }
+
+  func rowCount(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> Int {
+    let model: TableModel = schema.tables[table]
+    guard let (_, data) = bindings(of: lookup, values, in: model) else { return 0 }
+    // The search itself reports a failure of the storage.
+    return indexedRows(of: table, matching: lookup, data)?.count
+      ?? count(of: table, where: conditions(of: lookup, in: model), data) ?? 0
+  }
+
+  private func count(of table: Int, where condition: String, _ values: [Datum]) -> Int? {
+    let sql: String =
+      "SELECT count(*) FROM \(cache.tables[table].name.quotedName) WHERE \(condition)"
+    let result: [[Datum]]? = cache.sandbox.unlimited {
+      try? connection(reading: table).values(sql, values)
+    }
+    return result?[0][0].integer.map(Int.init)
+  }
+
   private func note(_ lookup: RowLookup, _ values: [Datum], in table: Int) {
     let terms: [(column: Int, value: Datum)] = zip(lookup.terms, values).compactMap { term, value in
       term.type.kind == .citext ? nil : term.column.map { ($0, value) }
@@ -291,12 +343,8 @@ final class RegionStorage: SQLStorage {
     if let (rows, changes) = rowCounts[table], cache.changeCount - changes <= rows / 10 {
       return rows
     }
-    let sql: String = "SELECT count(*) FROM \(cache.tables[table].name.quotedName)"
-    let result: [[Datum]]? = cache.sandbox.unlimited {
-      try? connection(reading: table).values(sql, [])
-    }
     // The search itself reports a failure of the storage.
-    guard let rows = result?[0][0].integer.map(Int.init) else { return 0 }
+    guard let rows = count(of: table, where: "1", []) else { return 0 }
     rowCounts[table] = (rows, cache.changeCount)
     return rows
   }
@@ -382,10 +430,14 @@ final class RegionStorage: SQLStorage {
   private func bindings(of lookup: RowLookup, _ values: [SQLValue], in model: TableModel) -> (
     [Int], [Datum]
   )? {
-    let data: [Datum] = zip(lookup.terms, values).compactMap {
-      $0.column == nil ? Datum.text($1.identity) : Self.datum(of: $1, $0.type)
+    var data: [Datum] = []
+    data.reserveCapacity(values.count)
+    for (term, value) in zip(lookup.terms, values) {
+      guard
+        let datum = term.column == nil ? .text(value.identity) : Self.datum(of: value, term.type)
+      else { return nil }
+      data.append(datum)
     }
-    guard data.count == values.count else { return nil }
     guard let range = lookup.range else { return (lookup.identity, data) }
     let ends: [(sign: String, value: Datum)] = ends(of: lookup, in: model)
     return (

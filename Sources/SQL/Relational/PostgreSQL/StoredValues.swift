@@ -23,6 +23,9 @@ extension SQLType {
     }
   }
 
+  /// Whether its stored form is a text, although its values are not.
+  var needsParsing: Bool { storageClass == "TEXT" && !kind.isString && kind != .uuid }
+
   private var unitsPerWhole: Double { (0..<scale).reduce(1) { units, _ in units * 10 } }
 
   /// Returns the stored form of a value that fits the type.

@@ -19,6 +19,14 @@ struct RowIdentity: Hashable, Sendable {
 
   init(table: Int, key: Datum) { (self.table, self.key) = (table, key) }
 
+  // swift-format-ignore: NoLeadingUnderscores
+  /// `Dictionary` calls this instead of `hash(into:)`.
+  func _rawHashValue(seed: Int) -> Int {
+    var hash: Int = seed &+ table
+    key.eachWord { hash = IntegerKey($0)._rawHashValue(seed: hash &* 0x5851_f42d_4c95_7f2d) }
+    return hash
+  }
+
   /// The identity of a key whose columns have no collation.
   init(_ table: Int, key values: [Datum]) {
     let hasReals: Bool = values.contains { if case .real = $0 { true } else { false } }

@@ -101,6 +101,7 @@ extension Binder {
       let source: Scan.Node = .table(
         TableScan(
           table, slot: slot, model.lookup(by: used.map(\.column)), used, range, isByKey: isByKey,
+          columns: targetSlots.contains(slot) ? nil : usedColumns[slot],
           access: IndexAccess(
             to: model, by: used, hasRange: range != nil,
             joinedColumns: columns(of: slot, joinedToQueriesBy: equalities, pending: pending))
@@ -126,15 +127,40 @@ extension Binder {
       // A term such as `coalesce(a, 0)` can match the padding of an outer join, so only the keys
       // of that join itself may skip rows of its right side.
       let ownKeys: [JoinKey] = (condition?.joinKeys ?? []) + (isOuter ? [] : keys)
+      let first: Scan.Node = node(
+        left, isOuter ? equalities : all, isOuter ? keys : ownKeys, pending: pending,
+        bounds: isOuter ? bounds : allBounds)
       return .join(
-        node(
-          left, isOuter ? equalities : all, isOuter ? keys : ownKeys, pending: pending,
-          bounds: isOuter ? bounds : allBounds),
+        isOuter ? first : searching(first, forValuesOf: right, all, pending: pending),
         node(
           right, all, ownKeys, pending: pending.filter { !left.slots.contains($0) },
           bounds: allBounds), condition,
         padding: isOuter ? widths : nil)
     }
+  }
+
+  /// Lets a table look up the values of a query that it joins, as in `UPDATE jobs ... FROM taken WHERE jobs.id = taken.id`.
+  private func searching(
+    _ first: Scan.Node, forValuesOf second: Input, _ equalities: [Equality], pending: [Int]
+  ) -> Scan.Node {
+    guard case .table(let own) = first, case .query(let query, let slot, let reuse) = second,
+      reuse != .never
+    else { return first }
+    let model: TableModel = schema.tables[own.table]
+    let join: Equality? = equalities.first { equality in
+      let awaited: Set<Int> = Set(equality.dependencies).intersection(pending)
+      return equality.slot == own.slot && awaited == [slot] && equality.isSingle
+        && isIndexed(equality)
+    }
+    guard let join else { return first }
+    let any: Equality = Equality(anyOf: join, forEachRowOf: query, in: slot)
+    return .joinedTable(
+      own: own,
+      byValues: TableScan(
+        own.table, slot: own.slot, model.lookup(by: [any.column]), [any], nil,
+        isByKey: model.primaryKey == [any.column], columns: own.columns,
+        access: IndexAccess(to: model, by: [any], hasRange: false, joinedColumns: []),
+        report: own.report))
   }
 
   /// Chooses the index that narrows a table's rows best. Returns the equalities to look up, and the

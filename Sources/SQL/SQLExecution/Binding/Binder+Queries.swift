@@ -16,14 +16,16 @@ extension Binder {
 
   /// Binds a query. A column that is a string literal retains the type `unknown`.
   ///
-  /// - Parameter isLazy: Whether an error in a column counts only if an outer query uses the column.
-  func bind(_ query: Syntax.Query, isLazy: Bool = false) throws -> BoundQuery {
+  /// - Parameters:
+  ///   - isLazy: Whether an error in a column counts only if an outer query uses the column.
+  ///   - most: The number of rows that its user fetches. It may return more.
+  func bind(_ query: Syntax.Query, isLazy: Bool = false, most: Int = .max) throws -> BoundQuery {
     queryDepth += 1
     defer { queryDepth -= 1 }
     return try SQLFailure.locating(at: query.offset) {
       try within(scope) {
         let tables = try query.with.map(define)
-        let body = try body(of: query, isLazy: isLazy)
+        let body = try body(of: query, isLazy: isLazy, most: most)
         guard !tables.isEmpty else { return body }
         let slots = tables.map(\.table.slot)
         let writes = tables.filter(\.writes).map(\.table.query).reversed()
@@ -43,11 +45,11 @@ extension Binder {
     }
   }
 
-  private func body(of query: Syntax.Query, isLazy: Bool) throws -> BoundQuery {
+  private func body(of query: Syntax.Query, isLazy: Bool, most: Int) throws -> BoundQuery {
     switch query.body {
     case .select(let select):
-      return try within(scope) { try self.select(select, query, isLazy: isLazy) }
-    case .nested(let inner): return try bind(inner, isLazy: isLazy)
+      return try within(scope) { try self.select(select, query, isLazy: isLazy, most: most) }
+    case .nested(let inner): return try bind(inner, isLazy: isLazy, most: most)
     case .values(let rows): return try values(rows)
     case .set(let word, let isAll, let left, let right):
       return try combine(word, isAll: isAll, bind(left), bind(right))

@@ -11,7 +11,9 @@ extension Binder {
     let bind: () throws -> BoundExpression
   }
 
-  func select(_ syntax: Syntax.Select, _ query: Syntax.Query, isLazy: Bool) throws -> BoundQuery {
+  func select(_ syntax: Syntax.Select, _ query: Syntax.Query, isLazy: Bool, most: Int) throws
+    -> BoundQuery
+  {
     let (earlierReferences, earlierSlots): (Int, Int) = (references.count, slotCount)
     let earlierUnsteadyCalls: Int = unsteadyCalls
     let input = try syntax.from.map(from)
@@ -115,9 +117,12 @@ extension Binder {
       aggregates: grouping.aggregates, having: having, windows: grouping.windows, columns: columns,
       visible: names.count,
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
-      skip: limits[0], limit: limits[1], isLazy: isLazy, locking: locking,
+      skip: limits[0], limit: limits[1], most: most, isLazy: isLazy, locking: locking,
       scansLazily: hasVolatileCondition || scan.root?.isLazy == true, isPlain: isPlain,
       slicedOrder: slicedOrder, isOrderedByIndex: isOrderedByIndex || readsEndsOfIndex,
+      findsRowsInOrder: isPlain
+        && scan.followsKey(
+          zip(order, query.order).map { (columns[$0], $1.isDescending) }, fixed, schema),
       hasSets: columns.contains(where: \.isSet),
       running: bindsLoneQuery && isGrouped && hasOnlyTables && unsteadyCalls == earlierUnsteadyCalls
         ? RunningGroupPlan(

@@ -13,7 +13,7 @@ extension Binder {
     _ query: Syntax.Query, isLazy: Bool = false, most: Int = .max, readsAll: Bool = false
   ) throws -> BoundQuery {
     let (firstReference, slot) = (references.count, newSlot())
-    let bound = try resolvingLiterals(in: bind(query, isLazy: isLazy))
+    let bound = try resolvingLiterals(in: bind(query, isLazy: isLazy, most: most))
     (isImmutable, cost) = (false, cost + 100)
     @Sendable func rows(_ frame: Frame) throws -> [TableRow] {
       let rows: [TableRow] = try bound.rows(most: most, frame)

@@ -57,6 +57,8 @@ final class Binder {
   var assignedVariables: Set<Int> = []
   /// The slots of the tables that are updated or deleted from.
   var targetSlots: Set<Int> = []
+  /// For the slot of each table.
+  private(set) var usedColumns: [Int: UsedColumns] = [:]
   /// The slots of the functions in `FROM` that return one value. Their alias stands for that value, and not for a row.
   var scalarSlots: Set<Int> = []
   /// The values of the variables that are the same in each call of a trigger, by position.
@@ -161,6 +163,8 @@ final class Binder {
     if let table = relation.table {
       tableUses += 1
       usage.add(table: table)
+      usedColumns[relation.slot] =
+        usedColumns[relation.slot] ?? UsedColumns(of: schema.tables[table])
     }
     scope.relations.append(relation)
     scope.visible += relation.fields.indices.map { (relation, $0) }
@@ -190,6 +194,7 @@ final class Binder {
   func reference(to index: Int, of relation: Relation, at offset: Int) -> BoundExpression {
     references.append(Reference(slot: relation.slot, column: index, offset: offset))
     if let table = relation.table { usage.columns.insert(ColumnPlace(table: table, column: index)) }
+    usedColumns[relation.slot]?.add(index)
     var bound = BoundExpression(slot: relation.slot, index: index, relation.fields[index].type)
     bound.offset = offset
     return bound

@@ -1,7 +1,6 @@
 // The typed tree. Each node has its type and the closure that evaluates it.
 
 import SQLSyntax
-import SQLSyntax
 import SQLTypes
 
 /// An expression whose names and types are resolved.
@@ -91,6 +90,18 @@ struct Equality: Sendable {
     (slot, self.column, dependencies, self.values) = (
       column.slot, column.index, sources.flatMap(\.slots), values
     )
+  }
+
+  /// Has the values that another equality takes over the rows of a query. The frame caches those rows under their slot.
+  init(anyOf other: Equality, forEachRowOf query: BoundQuery, in querySlot: Int) {
+    (slot, column, triggerField, source, isComputed) = (other.slot, other.column, nil, nil, true)
+    dependencies = other.dependencies.filter { $0 != querySlot }
+    values = { [run = query.run, values = other.values] frame in
+      try frame.cached(querySlot) { try run(frame) }.flatMap { row in
+        frame.rows[querySlot] = row
+        return try values(frame)
+      }
+    }
   }
 }
 

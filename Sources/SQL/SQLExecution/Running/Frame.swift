@@ -57,9 +57,19 @@ final class Frame {
   var lockableRows: Int = 0
   /// By slot, how often the running statement has searched a table for a join.
   @exclusivity(unchecked) var joinSearches: [Int: Int] = [:]
+  /// By slot, the rows that a running `LongSearch` has visited.
+  @exclusivity(unchecked) var longSearches: [Int: Int] = [:]
 
   init(_ session: SQLSession, slots: Int) {
     (self.session, rows) = (session, Array(copying: TableRow([]), count: slots))
+  }
+
+  /// Forgets what the last statement has cached.
+  func beginCommand(_ number: Int) {
+    command = number
+    if !cache.isEmpty { cache = [:] }
+    if !positions.isEmpty { positions = [:] }
+    if !joinSearches.isEmpty { joinSearches = [:] }
   }
 
   func values(of expressions: [BoundExpression]) throws -> [SQLValue] {
@@ -131,7 +141,7 @@ final class Frame {
   func save(_ slots: [Int]) -> [TableRow] { slots.map { rows[$0] } }
 
   func restore(_ state: [TableRow], to slots: [Int]) {
-    for (slot, row) in zip(slots, state) { rows[slot] = row }
+    for index in 0..<min(slots.count, state.count) { rows[slots[index]] = state[index] }
   }
 }
 

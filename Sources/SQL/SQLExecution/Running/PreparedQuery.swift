@@ -11,8 +11,6 @@ package struct PreparedQuery: Sendable {
   package let scannedTables: [Int]
   /// All tables that it reads.
   package let tables: [Int]
-  /// For each table, the columns that it uses.
-  private let columns: [[Int]]
 
   package var fields: [SQLType.Field] { statement.query.fields }
 
@@ -32,8 +30,6 @@ package struct PreparedQuery: Sendable {
     }
     (slots, scannedTables) = (binder.slotCount, binder.scannedTables)
     tables = binder.usage.tables
-    let used: [ColumnPlace] = binder.usage.columns.sorted()
-    columns = schema.tables.indices.map { table in used.filter { $0.table == table }.map(\.column) }
   }
 
   /// Returns its rows. With `observes`, the session's store is told some rows that the first of them depends on.
@@ -42,7 +38,7 @@ package struct PreparedQuery: Sendable {
   {
     if let failure = statement.planFailure { throw failure }
     session.stepsLeft = Self.mostSteps
-    session.loneQuery = SQLSession.LoneQuery(columns: observes ? nil : columns)
+    session.loneQuery = SQLSession.LoneQuery(tracksOrigins: observes)
     defer { session.loneQuery = nil }
     let frame = Frame(session, slots: slots)
     frame.variables = arguments

@@ -10,12 +10,12 @@ package struct PreparedTransaction: Sendable {
   enum Step: Sendable {
     /// The variable of each result column, unless a declared parameter hides it.
     case query(BoundStatement, variables: [Int?])
-    case abort(BoundExpression, when: Bool, text: String)
+    indirect case abort(BoundExpression, when: Bool, text: String)
     case block(@Sendable (Frame) throws -> Void)
-    case truncate(TruncatePlan)
+    indirect case truncate(TruncatePlan)
     case lock([Int], LockMode, WaitPolicy)
     case setTimeout(Syntax.Timeout, milliseconds: Int64?)
-    case control(Syntax.Statement.Kind)
+    indirect case control(Syntax.Statement.Kind)
   }
 
   /// The syntax of its statements, without `BEGIN` and `COMMIT`.

@@ -35,9 +35,14 @@ package protocol SQLConcurrency: AnyObject {
   func commandVersion(locking policy: WaitPolicy?) -> Int
   /// Returns the newest version, which constraints are checked against.
   func latestVersion() -> Int
-  /// Returns at least the committed rows whose terms have the given values. `Int.max` is the present version.
-  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int) throws
-    -> [[SQLValue]]
+  /// Like `SQLStorage.eachRow`, for the committed rows of one version. `Int.max` is the present version.
+  func eachRow(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int,
+    columns: [Int]?, _ body: ([SQLValue]) throws -> Void
+  ) throws
+
+  /// Returns a count of the present rows. A statement that continues after a wait gets the earlier one.
+  func rememberingCount(_ count: () -> Int) -> Int
 
   /// Notes that a result depends on one version of a row, or on its absence.
   func noteRead(of table: Int, key: [SQLValue], at version: Int)

@@ -75,13 +75,14 @@ extension SQLSession {
       )
     }
     for index in table.checks.indices {
-      let isMet: Bool = try evaluate(table.checks[index].condition, on: new) != .boolean(false)
-      if let log, let offset = table.checks[index].condition.bound?.expression.offset {
+      let condition: RowExpression = table.checks[index].condition
+      let isMet: Bool = try evaluate(condition, on: new) != .boolean(false)
+      if let log, let offset = condition.bound?.expression.offset {
         log.note(Condition(.branch, isInSchema: true, start: offset, end: offset), isMet)
       }
       guard !isMet else { continue }
       let check = table.checks[index]
-      guard concerns(check.condition.columns, write) else { continue }
+      guard concerns(condition.columns, write) else { continue }
       if isLoading, table.unvalidated.contains(check.name) { continue }
       throw SQLFailure(
         "new row for \"\(table.name)\" violates check constraint \"\(check.name)\"",
@@ -192,11 +193,7 @@ extension SQLSession {
     if entryLocks == nil { try noteForeignKeys() }
     for trigger in triggers(of: table)
     where try !trigger.syntax.isBefore && fires(trigger, on: write) {
-      let syntax = trigger.syntax
-      wait(
-        for: .fire(trigger),
-        ConstraintTiming(
-          name: syntax.name.last, isDeferrable: syntax.isDeferrable, isDeferred: syntax.isDeferred))
+      wait(for: .fire(trigger), trigger.timing)
     }
   }
 
@@ -253,7 +250,7 @@ extension SQLSession {
   }
 
   private func handle(_ event: RowEvent) throws {
-    let change = changes[event.change]
+    var change: SessionChange { changes[event.change] }
     work.innerStatements += 1
     work.searches += 1
     switch event.kind {
@@ -262,13 +259,20 @@ extension SQLSession {
     case .checkUnique(let unique): if change.isCurrent { try check(unique, event.change) }
     case .checkExclusion(let exclusion): if change.isCurrent { try check(exclusion, event.change) }
     case .visitChildren(let key, let action): try visitChildren(key, action, after: change)
-    case .findParent(let key): if change.isCurrent { try findParent(of: change.after, by: key) }
+    case .findParent(let key):
+      guard changes[event.change].isCurrent else { return }
+      try findParent(of: changes[event.change].after, by: key)
     }
   }
 
   func findParent(of row: [SQLValue]?, by key: ForeignKeyModel) throws {
     let values = row.map(key.parentKey) ?? []
-    guard !values.contains(where: \.isNull),
+    guard !values.contains(where: \.isNull) else { return }
+    if isLoading {
+      let parents: [Int] = try written(in: key.parent, matching: key.lookups.parent, values)
+      if parents.contains(where: { changes[$0].isCurrent }) { return }
+    }
+    guard
       try lockedRows(
         of: key.parent, matching: key.lookups.parent, values,
         at: concurrency?.commandVersion(locking: .wait) ?? 0, .forKeyShare

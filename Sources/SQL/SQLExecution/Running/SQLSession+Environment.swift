@@ -2,6 +2,7 @@
 
 import SQLSyntax
 import SQLTypes
+import Support
 
 extension SQLSession: SQLEnvironment {
   /// The ID of the transaction that loads the initial rows. PostgreSQL reserves the lower IDs.
@@ -36,7 +37,9 @@ extension SQLSession: SQLEnvironment {
   }
 
   private func remember(_ value: Int64, of sequence: String) {
-    drawn.removeAll { $0.sequence == sequence }
+    if let place = drawn.lastIndex(where: { $0.sequence.hasSameBytes(as: sequence) }) {
+      drawn.remove(at: place)
+    }
     drawn.append((sequence, value))
   }
 

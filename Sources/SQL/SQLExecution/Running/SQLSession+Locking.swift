@@ -48,8 +48,9 @@ extension SQLSession {
     guard let concurrency else { return found }
     try concurrency.noteSearch(of: table, matching: lookup, values, at: version)
     try concurrency.lock(table: table, .rowShare, .wait)
-    return try found.compactMap { try lock($0, of: table, mode)?.row }.filter {
-      try matches($0.values, lookup, values)
+    return try found.compactMap { row in
+      guard let (newest, isChanged) = try lock(row, of: table, mode) else { return nil }
+      return try !isChanged || matches(newest.values, lookup, values) ? newest : nil
     }
   }
 
@@ -82,10 +83,12 @@ extension SQLSession {
       }
     }
     guard hasReplacedCommittedRows(in: table) else { return false }
-    return try concurrency?.rows(of: table, matching: lookup, values, at: .max).contains {
-      try replacement(of: TableRow($0), in: table) != nil && matches($0, lookup, values)
-        && conflicts($0)
-    } ?? false
+    var isInTheWay: Bool = false
+    try concurrency?.eachRow(of: table, matching: lookup, values, at: .max, columns: nil) { row in
+      guard !isInTheWay, replacement(of: TableRow(row), in: table) != nil else { return }
+      isInTheWay = try matches(row, lookup, values) && conflicts(row)
+    }
+    return isInTheWay
   }
 
   /// Whether another writer of a row must wait for this transaction, because of a UNIQUE or EXCLUDE constraint.

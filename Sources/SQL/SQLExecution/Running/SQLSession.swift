@@ -14,6 +14,8 @@ package protocol SQLStorage: AnyObject {
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue], columns: [Int]?,
     _ body: ([SQLValue]) throws -> Void
   ) throws
+  /// Whether `eachRow` finds its rows one by one, so that a query can spare it the rest.
+  var streamsRows: Bool { get }
   /// Returns about the value that the column of a lookup's range has after some of its rows. It must
   /// be nil unless more rows than that are in the range, and may always be nil.
   func value(
@@ -39,6 +41,8 @@ package protocol SQLStorage: AnyObject {
 }
 
 extension SQLStorage {
+  package var streamsRows: Bool { false }
+
   package func approximateRowCount(of table: Int) -> Int {
     rowCount(of: table, matching: RowLookup(terms: []), [])
   }
@@ -125,7 +129,8 @@ package final class SQLSession {
   package let patterns: PatternCache
   /// In the order of execution, including those of triggers and cascades.
   @exclusivity(unchecked) package private(set) var changes: [SessionChange] = []
-  private var overlays: [Int: Overlay] = [:]
+  /// By table. It is empty before the first change.
+  @exclusivity(unchecked) private var overlays: [Overlay?] = []
   var stepsLeft = mostSteps
   /// The rows that the client's own statements have changed, without those of triggers and functions.
   @exclusivity(unchecked) private(set) var changedRows: Int = 0
@@ -133,8 +138,8 @@ package final class SQLSession {
   @exclusivity(unchecked) package internal(set) var work: ExecutedWork = ExecutedWork()
   @exclusivity(unchecked) package var countsWork: Bool = false
   struct LoneQuery {
-    /// For each table, the columns that it uses. Nil if the rows that its result depends on are tracked.
-    let columns: [[Int]]?
+    /// Whether the rows that its result depends on are tracked.
+    let tracksOrigins: Bool
   }
   /// Nil unless the session runs one query that does not write, such as an invariant.
   var loneQuery: LoneQuery?
@@ -240,8 +245,7 @@ package final class SQLSession {
     defer { (events, depth) = (outer, depth - 1) }
     frame.snapshot = Snapshot(
       changes: changes.count, version: concurrency?.commandVersion(locking: policy) ?? 0)
-    (frame.cache, frame.positions, frame.command) = ([:], [:], nextCommand())
-    frame.joinSearches = [:]
+    frame.beginCommand(nextCommand())
     let result = try body()
     try fireEvents()
     return result
@@ -302,39 +306,37 @@ package final class SQLSession {
     throws -> [TableRow]
   {
     var rows: [TableRow] = []
-    let committed: [[SQLValue]]? =
-      try concurrency?.rows(of: table, matching: lookup, values, at: snapshot.version)
-      ?? storage?.rows(of: table, matching: lookup, values)
+    try eachRow(of: table, matching: lookup, values, snapshot: snapshot) { rows.append($0) }
+    return rows
+  }
+
+  /// Passes the rows of a search to `body`, as the storage finds them. The transaction's own rows come last.
+  ///
+  /// - Parameter columns: If set, the other columns of a committed row may be NULL.
+  func eachRow(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], snapshot: Snapshot,
+    columns: [Int]? = nil, _ body: (TableRow) throws -> Void
+  ) throws {
+    let tracksOrigins: Bool = loneQuery?.tracksOrigins != false
     let hidesRows: Bool = hasReplacedCommittedRows(in: table)
-    rows.reserveCapacity(committed?.count ?? 0)
-    for stored in committed ?? [] where try matches(stored, lookup, values) {
-      let row = TableRow(stored, origins: [(table, stored, snapshot.version)])
-      if !hidesRows || replacement(of: row, in: table) ?? .max >= snapshot.changes {
-        rows.append(row)
-      }
+    func visit(_ stored: [SQLValue]) throws {
+      guard try matches(stored, lookup, values) else { return }
+      let row: TableRow = TableRow(
+        stored, origins: tracksOrigins ? [(table, stored, snapshot.version)] : [])
+      if !hidesRows || replacement(of: row, in: table) ?? .max >= snapshot.changes { try body(row) }
+    }
+    if let concurrency {
+      try concurrency.eachRow(
+        of: table, matching: lookup, values, at: snapshot.version, columns: columns, visit)
+    } else {
+      try storage?.eachRow(
+        of: table, matching: lookup, values, columns: columns, visit)
     }
     for change in try written(in: table, matching: lookup, values) {
       try countStep()
       if change < snapshot.changes, changes[change].replacement ?? .max >= snapshot.changes {
-        rows.append(TableRow(changes[change].after ?? [], change: change))
+        try body(TableRow(changes[change].after ?? [], change: change))
       }
-    }
-    return rows
-  }
-
-  /// Passes the rows of a search to `body`. A query on its own gets them as the storage finds them.
-  func eachRow(
-    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], snapshot: Snapshot,
-    _ body: (TableRow) throws -> Void
-  ) throws {
-    guard let loneQuery, let storage, concurrency == nil, changes.isEmpty else {
-      return try rows(of: table, matching: lookup, values, snapshot: snapshot).forEach(body)
-    }
-    let columns: [Int]? = loneQuery.columns?[table]
-    try storage.eachRow(of: table, matching: lookup, values, columns: columns) { stored in
-      guard try matches(stored, lookup, values) else { return }
-      let origins: [TableRow.Origin] = columns == nil ? [(table, stored, snapshot.version)] : []
-      try body(TableRow(stored, origins: origins))
     }
   }
 
@@ -354,7 +356,7 @@ package final class SQLSession {
 
   /// Returns the changes that wrote a matching row. Most transactions write so few rows that an index would cost more than it saves.
   func written(in table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws -> [Int] {
-    guard let overlay = overlays[table] else { return [] }
+    guard let overlay = overlay(of: table) else { return [] }
     var found: [Int] = overlay.written
     if found.count > 8 {
       found = try index(of: overlay, for: lookup).candidates(for: values)
@@ -375,16 +377,26 @@ package final class SQLSession {
     return index
   }
 
-  private func overlay(of table: Int) -> Overlay {
-    if let known = overlays[table] { return known }
+  private func overlay(of table: Int) -> Overlay? { overlays.isEmpty ? nil : overlays[table] }
+
+  private func overlay(toChange table: Int) -> Overlay {
+    if let known = overlay(of: table) { return known }
+    if overlays.isEmpty { overlays = Array(copying: nil, count: schema.tables.count) }
     let overlay: Overlay = Overlay()
     overlays[table] = overlay
     return overlay
   }
 
-  package func hasChanged(_ table: Int) -> Bool { overlays[table] != nil }
+  package func hasChanged(_ table: Int) -> Bool { overlay(of: table) != nil }
 
-  func hasReplacedCommittedRows(in table: Int) -> Bool { overlays[table]?.hidden.isEmpty == false }
+  /// Whether a snapshot can have rows of a table that the transaction has written.
+  func hasWrittenRows(in table: Int, before snapshot: Snapshot) -> Bool {
+    overlay(of: table)?.written.first ?? .max < snapshot.changes
+  }
+
+  func hasReplacedCommittedRows(in table: Int) -> Bool {
+    overlay(of: table)?.hidden.isEmpty == false
+  }
 
   func replacement(of row: TableRow, in table: Int) -> Int? {
     if let change = row.change { return changes[change].replacement }
@@ -406,7 +418,7 @@ package final class SQLSession {
     try countStep()
     try concurrency?.note(change)
     setReplacement(of: change, to: changes.count)
-    if change.after != nil { overlay(of: change.table).written.append(changes.count) }
+    if change.after != nil { overlay(toChange: change.table).written.append(changes.count) }
     changes.append(change)
   }
 
@@ -457,8 +469,8 @@ package final class SQLSession {
     while changes.count > count {
       let change = changes.removeLast()
       setReplacement(of: change, to: nil)
-      if change.after != nil { overlays[change.table]?.written.removeLast() }
-      overlays[change.table]?.indexes = []
+      if change.after != nil { overlay(of: change.table)?.written.removeLast() }
+      overlay(of: change.table)?.indexes = []
     }
   }
 
@@ -468,7 +480,7 @@ package final class SQLSession {
       changes[earlier].replacement = position
     } else {
       let key: [SQLValue] = schema.tables[change.table].key.map { old.values[$0] }
-      overlay(of: change.table).hidden[key] = position
+      overlay(toChange: change.table).hidden[key] = position
     }
   }
 }

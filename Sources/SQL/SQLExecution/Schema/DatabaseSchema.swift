@@ -3,10 +3,11 @@
 import SQLSchema
 import SQLSyntax
 import SQLTypes
+import Support
 
 /// A schema in PostgreSQL's dialect. Tables and columns are referred to by their position.
 ///
-/// It and its tables are classes, because statements would otherwise copy them for each row. Only the resolver changes them.
+/// It and its parts are classes, because statements would otherwise copy them for each row. Only the resolver changes them.
 package final class DatabaseSchema: @unchecked Sendable {
   package let declared: DeclaredSchema
   /// The declared tables other than partitions, whose rows belong to their root.
@@ -55,10 +56,10 @@ package final class DatabaseSchema: @unchecked Sendable {
   }
 
   func sequence(named name: String) throws -> SequenceModel {
-    guard let found = sequences.first(where: { $0.name == name }) else {
+    guard let found = sequences.firstIndex(where: { $0.name.hasSameBytes(as: name) }) else {
       throw SQLFailure("the sequence \"\(name)\" does not exist")
     }
-    return found
+    return sequences[found]
   }
 
   /// The type of a variable, a parameter or a result, which can also be a table's row.
@@ -190,7 +191,7 @@ package final class TableModel: @unchecked Sendable {
 }
 
 /// An immutable expression on one row of a table.
-package struct RowExpression: Sendable {
+package final class RowExpression: Sendable {
   /// Its position in the schema's expressions. It is negative for a plain column.
   package let number: Int
   package let text: String
@@ -203,11 +204,18 @@ package struct RowExpression: Sendable {
   /// Nil for a plain column.
   let bound: (expression: BoundExpression, slots: Int)?
 
-  package var column: Int? { bound == nil ? columns[0] : nil }
-}
+  package var column: Int? { number < 0 ? columns[0] : nil }
 
-extension RowExpression {
-  init(column: Int, of table: TableModel) {
+  init(
+    number: Int, text: String, type: SQLType, table: Int, columns: [Int], fingerprint: String,
+    bound: (expression: BoundExpression, slots: Int)?
+  ) {
+    precondition((number < 0) == (bound == nil), "only a plain column has a negative number")
+    (self.number, self.text, self.type, self.table) = (number, text, type, table)
+    (self.columns, self.fingerprint, self.bound) = (columns, fingerprint, bound)
+  }
+
+  convenience init(column: Int, of table: TableModel) {
     self.init(
       number: -1 - column, text: table.name(ofColumn: column), type: table.type(ofColumn: column),
       table: -1, columns: [column], fingerprint: "", bound: nil)
@@ -237,10 +245,14 @@ package final class RowLookup: Sendable {
 }
 
 /// A constraint's name, and when it is checked.
-package struct ConstraintTiming: Sendable {
+package final class ConstraintTiming: Sendable {
   package let name: String
   package let isDeferrable: Bool
   package let isDeferred: Bool
+
+  init(name: String, isDeferrable: Bool, isDeferred: Bool) {
+    (self.name, self.isDeferrable, self.isDeferred) = (name, isDeferrable, isDeferred)
+  }
 }
 
 package struct UniqueKey: Sendable {
@@ -254,7 +266,7 @@ package struct UniqueKey: Sendable {
   }
 }
 
-package struct ForeignKeyModel: Sendable {
+package final class ForeignKeyModel: Sendable {
   package let child: Int
   package let parent: Int
   package let columns: [Int]
@@ -267,14 +279,24 @@ package struct ForeignKeyModel: Sendable {
 
   package var name: String { timing.name }
 
+  init(
+    child: Int, parent: Int, columns: [Int], parentColumns: [Int],
+    lookups: (children: RowLookup, parent: RowLookup), onDelete: Syntax.Reference.Action,
+    onUpdate: Syntax.Reference.Action, timing: ConstraintTiming
+  ) {
+    (self.child, self.parent, self.columns) = (child, parent, columns)
+    (self.parentColumns, self.lookups) = (parentColumns, lookups)
+    (self.onDelete, self.onUpdate, self.timing) = (onDelete, onUpdate, timing)
+  }
+
   /// The values that a child refers to. Those of `char(n)` lose their padding if the parent has text.
   func parentKey(of child: [SQLValue]) -> [SQLValue] {
-    zip(columns, lookups.parent.terms).map { column, term in
-      if case .padded = child[column], term.type.kind != .char {
-        .text(child[column].trimmed)
-      } else {
-        child[column]
+    columns.indices.map { place in
+      let value: SQLValue = child[columns[place]]
+      guard case .padded = value, lookups.parent.terms[place].type.kind != .char else {
+        return value
       }
+      return .text(value.trimmed)
     }
   }
 
@@ -297,12 +319,19 @@ package struct SequenceModel: Sendable {
   let range: ClosedRange<Int64>
 }
 
-struct TriggerModel: Sendable {
+final class TriggerModel: Sendable {
   let syntax: Syntax.Trigger
   /// The columns of `UPDATE OF`.
   let columns: [Int]
   let procedure: TriggerProcedure
   let usage: Usage
+  let timing: ConstraintTiming
+
+  init(syntax: Syntax.Trigger, columns: [Int], procedure: TriggerProcedure, usage: Usage) {
+    (self.syntax, self.columns, self.procedure, self.usage) = (syntax, columns, procedure, usage)
+    timing = ConstraintTiming(
+      name: syntax.name.last, isDeferrable: syntax.isDeferrable, isDeferred: syntax.isDeferred)
+  }
 }
 
 extension SQLType {

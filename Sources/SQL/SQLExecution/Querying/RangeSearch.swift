@@ -72,7 +72,7 @@ extension Scan {
     own.root = .table(
       TableScan(
         table.table, slot: table.slot, table.lookup, table.equalities, range, isByKey: false,
-        access: table.access,
+        columns: table.columns, access: table.access,
         report: table.report))
     return own
   }

@@ -150,8 +150,10 @@ final class RunningGroupPlan: Sendable {
     for (row, sign) in changes[1] {
       frame.rows[other.slot] = TableRow(row)
       let key: [SQLValue] = other.equalities.map { row[$0.column] }
-      try frame.session.eachRow(of: table.table, matching: children, key, snapshot: frame.snapshot)
-      {
+      try frame.session.eachRow(
+        of: table.table, matching: children, key, snapshot: frame.snapshot,
+        columns: table.columns?.positions
+      ) {
         frame.rows[table.slot] = $0
         try addPresent(sign: sign, to: &shares, in: group, frame)
       }

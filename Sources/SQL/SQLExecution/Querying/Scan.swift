@@ -6,6 +6,8 @@ import SQLTypes
 struct Scan: Sendable {
   indirect enum Node: Sendable {
     case table(TableScan)
+    /// A table that joins a later query. If its own search is long, it is searched for that query's values instead.
+    case joinedTable(own: TableScan, byValues: TableScan)
     case query(QuerySource, slot: Int, Reuse)
     /// The rows of a table or a query are read once, and the keys find those that join with the
     /// current ones. The frame has the rows and their positions under `index`.
@@ -20,14 +22,14 @@ struct Scan: Sendable {
       switch self {
       case .query(let query, _, _): query.pull != nil
       case .indexed(let first, _, _, _), .join(let first, _, _, _): first.isLazy
-      case .table, .fullJoin: false
+      case .table, .joinedTable, .fullJoin: false
       }
     }
 
     /// The slots under which the frame holds rows that are valid for only one scan.
     var transientSlots: [Int] {
       switch self {
-      case .table: []
+      case .table, .joinedTable: []
       case .query(_, let slot, let reuse): reuse == .withinScan ? [slot] : []
       case .indexed(let source, _, let index, _):
         source.transientSlots.flatMap { [$0, index] }
@@ -169,6 +171,9 @@ struct Scan: Sendable {
         try visit(row, in: slot)
       }
     case .table(let table): try table.each(frame, locking: lockedSlots, body)
+    case .joinedTable(let own, let byValues):
+      let isLong: Bool = try frame.session.entryLocks == nil && own.longSearch(frame) != nil
+      try (isLong ? byValues : own).each(frame, locking: lockedSlots, body)
     case .fullJoin(let left, let right):
       try each(left, frame, locking: lockedSlots, body)
       try each(right, frame, locking: lockedSlots, skipsMatches: true, body)

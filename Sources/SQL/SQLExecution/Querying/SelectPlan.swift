@@ -3,26 +3,6 @@
 import SQLSyntax
 import SQLTypes
 
-struct SortOrder: Sendable {
-  let isDescending: Bool
-  private let hasNullsFirst: Bool
-
-  init(_ syntax: Syntax.Ordering) {
-    (isDescending, hasNullsFirst) = (syntax.isDescending, syntax.hasNullsFirst)
-  }
-
-  /// Returns whether one list of sort keys comes before another.
-  static func precedes(_ left: [SQLValue], _ right: [SQLValue], by orders: [SortOrder]) -> Bool {
-    for (index, order) in orders.enumerated() {
-      let (first, second) = (left[index], right[index])
-      if first.isNull != second.isNull { return first.isNull == order.hasNullsFirst }
-      let sign = first.compare(second)
-      if sign != 0 { return (sign < 0) != order.isDescending }
-    }
-    return false
-  }
-}
-
 struct SelectPlan: Sendable {
   /// The rows of `slots`.
   typealias State = [TableRow]
@@ -43,6 +23,8 @@ struct SelectPlan: Sendable {
   let distinct: [Int]?
   let skip: BoundExpression?
   let limit: BoundExpression?
+  /// The number of rows that its user fetches, as `EXISTS` does one. It may produce more.
+  let most: Int
   /// Whether it is a subquery whose columns PostgreSQL computes only where the outer query uses them.
   let isLazy: Bool
   let locking: RowLocking?
@@ -54,6 +36,8 @@ struct SelectPlan: Sendable {
   let slicedOrder: SortOrder?
   /// Whether PostgreSQL would take its order, or its minimum and maximum, from an index.
   let isOrderedByIndex: Bool
+  /// Whether it is plain, and the scan finds the committed rows in the order of the result.
+  let findsRowsInOrder: Bool
   /// Whether a column is a set-returning function.
   let hasSets: Bool
   let running: RunningGroupPlan?
@@ -109,7 +93,10 @@ struct SelectPlan: Sendable {
       if !isLazy, let failure = row.firstFailure { throw failure }
       row.values.removeLast(columns.count - visible)
       for column in late { row.values[column] = try columns[column].evaluate(frame) }
-      for index in state.indices { row.origins += state[index].origins }
+      for index in state.indices {
+        let origins: [TableRow.Origin] = state[index].origins
+        if row.origins.isEmpty { row.origins = origins } else { row.origins += origins }
+      }
       return try consume(row) && position - skipped < count
     }
     /// Returns whether more rows are wanted.
@@ -158,10 +145,18 @@ struct SelectPlan: Sendable {
       }
       return try scan.noteSlices(upTo: last?.first, isDescending: isDescending, frame)
     }
+    let needsSort: Bool = !isStreaming && !isOrderedByIndex
+    if min(count, most) < .max, findsRowsInOrder, !locksEntries,
+      let search = try LongSearch(in: scan, needsKeyOrder: !order.isEmpty, frame)
+    {
+      let sortKeys: [SQLType]? = needsSort ? keys.map { columns[$0].type } : nil
+      return try search.run(sortingBy: sortKeys, frame) { state in
+        try deliver(state, nil) && position - skipped < most
+      }
+    }
     let earlierWork: ExecutedWork = frame.session.work
     var states = try groups.map { try grouped(by: $0, frame) } ?? scan.states(frame)
     let wanted: Int = min(skipped, states.count) + min(count, states.count)
-    let needsSort: Bool = !isStreaming && !isOrderedByIndex
     if needsSort, states.count > 1 {
       frame.session.work.sort(
         rows: states.count, by: keys.map { columns[$0].type }, keeping: wanted)
@@ -181,6 +176,7 @@ struct SelectPlan: Sendable {
     -> (rows: [(state: State, row: TableRow)], failure: SQLFailure?)
   {
     var rows: [(state: State, row: TableRow)] = []
+    rows.reserveCapacity(states.count)
     for state in states {
       frame.restore(state, to: slots)
       let row = try project(frame, skipping: late, needing: keys)
@@ -197,8 +193,12 @@ struct SelectPlan: Sendable {
     }
     let failure = isLazy ? nil : rows.lazy.compactMap(\.row.firstFailure).first
     if !order.isEmpty {
-      rows = rows.map { entry in (entry, sortColumns.map { entry.row.values[$0] }) }
-        .sorted { SortOrder.precedes($0.1, $1.1, by: order) }.map(\.0)
+      var sortKeys: [SQLValue] = []
+      sortKeys.reserveCapacity(rows.count * order.count)
+      for index in rows.indices {
+        for column in sortColumns { sortKeys.append(rows[index].row.values[column]) }
+      }
+      rows = SortOrder.positions(sorting: sortKeys, by: order).map { rows[$0] }
     }
     if let distinct {
       var seen: Set<[SQLValue]> = []
@@ -229,9 +229,12 @@ struct SelectPlan: Sendable {
 
   /// Returns one row for each element of the set-returning columns. Shorter sets are padded with NULL.
   static func expanding(_ values: [SQLValue], _ columns: [BoundExpression]) -> [[SQLValue]] {
-    let count = zip(values, columns).filter(\.1.isSet).map(\.0.list.count).max() ?? 1
-    return (0..<count).map { row in
-      zip(values, columns).map { !$1.isSet ? $0 : row < $0.list.count ? $0.list[row] : .null }
+    let sets: [(column: Int, elements: [SQLValue])] =
+      columns.indices.filter { columns[$0].isSet }.map { ($0, values[$0].list) }
+    return (0..<(sets.map(\.elements.count).max() ?? 1)).map { row in
+      var own: [SQLValue] = values
+      for (column, elements) in sets { own[column] = row < elements.count ? elements[row] : .null }
+      return own
     }
   }
 
@@ -265,11 +268,15 @@ struct SelectPlan: Sendable {
     var rowCount: Int = 0
     var groups: [(first: State, origins: [TableRow.Origin], inputs: [AggregateCall.Input])] = []
     var positions: [[SQLValue]: Int] = [:]
+    var last: (key: [SQLValue], index: Int) = ([], 0)
     let noInputs: [AggregateCall.Input] = aggregates.map { _ in AggregateCall.Input() }
     try scan.eachMatch(frame, isLazy: false) { [scanned = scan.slots, aggregates] in
       rowCount += 1
       let key: [SQLValue] = keys.isEmpty ? [] : try frame.values(of: keys)
-      let index: Int = keys.isEmpty ? 0 : positions[key] ?? groups.count
+      // The rows of a group often follow each other.
+      let isKnown: Bool = keys.isEmpty || key == last.key
+      let index: Int = isKnown ? last.index : positions[key] ?? groups.count
+      last = (key, index)
       if index == groups.count {
         if key.contains(where: \.isOpaque) { try frame.session.guess() }
         if !keys.isEmpty { positions[key] = index }

@@ -2,6 +2,15 @@
 
 import SQLTypes
 
+/// The key of a table in FROM, and its other columns that the SQL uses. Only the binder changes it.
+final class UsedColumns: @unchecked Sendable {
+  private(set) var positions: [Int]
+
+  init(of table: TableModel) { positions = table.key }
+
+  func add(_ column: Int) { if !positions.contains(column) { positions.append(column) } }
+}
+
 /// A table in FROM. It is a class, because a scan would otherwise copy it for each outer row.
 final class TableScan: Sendable {
   let table: Int
@@ -11,6 +20,8 @@ final class TableScan: Sendable {
   let equalities: [Equality]
   let range: RangeSearch?
   let isByKey: Bool
+  /// Nil for the table of a write, which needs whole rows.
+  let columns: UsedColumns?
   let access: IndexAccess
   /// Whether the equalities have one value each.
   let hasOneKey: Bool
@@ -19,10 +30,12 @@ final class TableScan: Sendable {
 
   init(
     _ table: Int, slot: Int, _ lookup: RowLookup, _ equalities: [Equality], _ range: RangeSearch?,
-    isByKey: Bool, access: IndexAccess, report: @escaping @Sendable (Frame) throws -> Void
+    isByKey: Bool, columns: UsedColumns?, access: IndexAccess,
+    report: @escaping @Sendable (Frame) throws -> Void
   ) {
     (self.table, self.slot, self.lookup, self.equalities) = (table, slot, lookup, equalities)
     (self.range, self.isByKey, self.access, self.report) = (range, isByKey, access, report)
+    self.columns = columns
     hasOneKey = equalities.allSatisfy(\.isSingle)
   }
 
@@ -58,7 +71,9 @@ final class TableScan: Sendable {
       visited = 0
       // A search that has found enough rows ends by an error, and has done its work too.
       defer {
-        if session.countsWork {
+        if frame.longSearches[slot] != nil {
+          frame.longSearches[slot] = visited
+        } else if session.countsWork {
           session.countSearch(by: self, for: key, visiting: visited, in: frame)
         }
       }
@@ -72,7 +87,9 @@ final class TableScan: Sendable {
           return frame.lockableRows > found
         }
       } else {
-        try session.eachRow(of: table, matching: narrowed, key, snapshot: snapshot, visit)
+        try session.eachRow(
+          of: table, matching: narrowed, key, snapshot: snapshot,
+          columns: columns?.positions, visit)
       }
       if isByKey, isLocked, frame.lockableRows == earlier {
         session.noteRead(of: table, key: key, at: snapshot.version)
