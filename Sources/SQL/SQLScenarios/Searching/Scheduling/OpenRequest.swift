@@ -7,7 +7,7 @@ import Simulation
 struct OpenRequest {
   let number: Int
   let site: Int
-  var progress: CallProgress
+  @Shared var progress: CallProgress
   /// Nil between its transactions.
   var transaction: SteppedTransaction?
   /// Whether its connection has kept an advisory lock after a transaction.
@@ -28,7 +28,7 @@ struct OpenRequest {
   init(number: Int, site: Int, progress: CallProgress) {
     self.number = number
     self.site = site
-    self.progress = progress
+    _progress = Shared(wrappedValue: progress)
   }
 
   var client: Int { progress.call.caller.client }
@@ -81,7 +81,9 @@ struct OpenRequest {
     ] {
       digest.mix(Int64(number))
     }
-    for value in next?.arguments ?? [] where !runner.isNewKey(value) { digest.mix(Row(value)) }
+    for value in next?.arguments ?? [] where !runner.isNewKey(value) {
+      value.eachWord { digest.mix($0) }
+    }
     return digest.short.scrambled
   }
 }

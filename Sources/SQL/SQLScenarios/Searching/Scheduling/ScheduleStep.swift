@@ -44,11 +44,11 @@ struct ScheduleMove {
   var missed: [Commit.ID] = []
   /// The server that its transaction names.
   var route: TransactionRoute?
-  var access: StatementAccess = StatementAccess()
+  @Shared var access: StatementAccess = StatementAccess()
   /// The sequences from which it has drawn.
   var sequences: [String] = []
   /// The request after its transaction, if that has ended.
-  var ended: CallProgress?
+  @Shared var ended: CallProgress? = nil
 
   init(of request: OpenRequest) {
     (call, number, site) = (request.progress.call, request.number, request.site)

@@ -115,11 +115,13 @@ extension Scheduler {
   private func send(_ place: Int, _ sessions: SearchSessions, in position: SchedulePosition)
     -> TrialRegion.Reply
   {
-    let request: OpenRequest = position.requests[place]
-    guard var transaction = request.transaction else {
+    let (site, number): (Int, Int) = (
+      position.requests[place].site, position.requests[place].number
+    )
+    guard var transaction = position.requests[place].transaction else {
       preconditionFailure("the request has no open transaction")
     }
-    var state: SearchState = state(of: request.site, in: position)
+    var state: SearchState = state(of: site, in: position)
     let (reply, draws) = runner.send(
       &transaction, of: &position.requests[place].progress, on: state, sessions)
     position.requests[place].transaction = transaction
@@ -129,7 +131,7 @@ extension Scheduler {
       position.requests[place].noteDraws(from: drawn, before: state.draws, after: draws)
       state = SearchState(like: state)
       state.draws = draws
-      adopt(state, from: request.site, in: position)
+      adopt(state, from: site, in: position)
     }
     switch reply {
     case .aborted: break
@@ -142,11 +144,11 @@ extension Scheduler {
       position.requests[place].observe(access, on: state)
     case .ended(let outcome):
       var progress: CallProgress = position.requests[place].progress
-      adopt(runner.absorb(outcome, into: &progress, on: state), from: request.site, in: position)
+      adopt(runner.absorb(outcome, into: &progress, on: state), from: site, in: position)
       guard endTransaction(of: place, with: progress, in: position) else { return .aborted }
-      runner.load(self.state(of: request.site, in: position), into: sessions)
+      runner.load(self.state(of: site, in: position), into: sessions)
       sessions.region.release(transaction.call)
-      position.requests[place].holdsLocks = sessions.region.holdsLocks(client: request.number)
+      position.requests[place].holdsLocks = sessions.region.holdsLocks(client: number)
     }
     return reply
   }
@@ -155,6 +157,7 @@ extension Scheduler {
 extension SchedulePosition {
   /// The requests with a session, if all of them wait for each other.
   fileprivate var deadlockedRequests: [OpenRequest] {
+    guard requests.indices.count(where: { requests[$0].isWaiting }) > 1 else { return [] }
     let open: [OpenRequest] = requests.filter(\.hasSession)
     return open.count > 1 && open.allSatisfy(\.isWaiting) ? open : []
   }

@@ -115,8 +115,8 @@ final class CallRunner {
   func call(_ plan: CallPlan, by caller: Caller, after state: SearchState) -> TrialCall {
     let transaction: SearchedTransaction = plan.transaction
     let number: Int = 1 + state.length * Self.mostSides + caller.side
-    let arguments: [Datum] = transaction.domains.enumerated().map { place, parameter in
-      let domain: ParameterDomain = parameter.domain
+    let arguments: [Datum] = transaction.domains.indices.map { place in
+      let domain: ParameterDomain = transaction.domains[place].domain
       let serial: Int = number * serialsPerCall + place + plan.luck * Self.serialsPerLuck
       let value: Datum =
         switch domain.role {
@@ -125,7 +125,8 @@ final class CallRunner {
           .text("00000000-0000-4000-8000-1" + String(100_000_000_000 + serial).dropFirst())
         case .client: .integer(Int64(caller.client))
         case .region: .text(workload.clients.regions[caller.client])
-        case .chosen, .together: domain.value(at: plan.positions[parameter.chooser])
+        case .chosen, .together:
+          domain.value(at: plan.positions[transaction.domains[place].chooser])
         }
       let argument: Datum = domain.format(value)
       if domain.count == 0, domain.role != .client, domain.role != .region {
@@ -322,24 +323,26 @@ final class CallRunner {
     -> SearchState
   {
     let (wait, pause) = delays(of: progress)
-    let execution: Execution = output.outcome.execution
+    let outcome: TrialRegion.Outcome = output.outcome
     work += 2 + (output.writes.count + state.rows.count) / 16
-    progress.readings += output.readings
-    progress.statements += output.statements
-    progress.reads += output.outcome.reads
-    progress.accesses.searches += output.outcome.searches
-    progress.accesses.sequences += output.sequences
-    progress.accesses.writes += output.writes
+    progress.readings.add(output.readings)
+    progress.statements.add(output.statements)
+    progress.reads.add(outcome.reads)
+    progress.accesses.searches.add(outcome.searches)
+    progress.accesses.sequences.add(output.sequences)
+    progress.accesses.writes.add(output.writes)
     progress.ending =
-      execution.failure == nil ? .committed : execution.isRefusal ? .refused : .failed
-    (progress.results, progress.count) = (execution.results, progress.count + 1)
-    (progress.lastWrites, progress.lastValidatedRows) = (output.writes, execution.validatedRows)
-    follow(execution.sequel, in: &progress)
+      outcome.execution.failure == nil
+      ? .committed : outcome.execution.isRefusal ? .refused : .failed
+    (progress.results, progress.count) = (outcome.execution.results, progress.count + 1)
+    progress.lastWrites = output.writes
+    progress.lastValidatedRows = outcome.execution.validatedRows
+    follow(outcome.execution.sequel, in: &progress)
     guard !output.writes.isEmpty || !progress.pauses.isEmpty || answers(progress) else {
       return state
     }
     let next: SearchState = SearchState(like: state)
-    (next.draws, next.paused) = (output.outcome.draws, state.paused + pause)
+    (next.draws, next.paused) = (outcome.draws, state.paused + pause)
     next.wait(until: state.waited + wait)
     let earlier: Int = progress.writes.count
     for write in output.writes {
@@ -435,9 +438,14 @@ final class CallRunner {
     guard !values.isEmpty || kind < 0 else { return 0 }
     var digest: Digest = Digest()
     digest.mix(Int64(kind))
-    for value in values {
-      if let whole = value.integer { digest.mix(whole) } else { digest.mix(Row(value)) }
-    }
+    for value in values { value.eachWord { digest.mix($0) } }
     return digest.short.scrambled
+  }
+}
+
+extension Array {
+  /// Appends some elements. An empty array shares their storage, and so does not copy them.
+  fileprivate mutating func add(_ more: [Element]) {
+    if isEmpty { self = more } else { self += more }
   }
 }

@@ -29,7 +29,7 @@ final class RuleChecker {
   func isBroken(
     _ rule: SearchedRule, in state: SearchState, merge: (base: SearchState, keys: [Key])? = nil
   ) -> Bool {
-    guard rule.invariant != nil || merge != nil, !rule.isStale(in: state) else { return false }
+    guard rule.isInvariant || merge != nil, !rule.isStale(in: state) else { return false }
     if !rule.isOnlyAtEnd, state.passing.contains(where: { self.isBroken(rule, in: $0) }) {
       return true
     }

@@ -45,7 +45,8 @@ final class SearchState {
   private(set) var responses: [(response: ResponseTables.Response, hash: UInt64)] = []
   /// Equal for states that differ only in the new keys that their calls have used.
   private(set) var fingerprint: UInt64 = 0
-  var draws: TrialRegion.Draws = [:]
+  var draws: TrialRegion.Draws = [:] { didSet { drawsHash = nil } }
+  private var drawsHash: UInt64?
   /// Nil for the states of a schedule.
   var path: Path?
   /// Whether `path` leads to it from the initial data.
@@ -75,6 +76,7 @@ final class SearchState {
     )
     (fingerprint, draws, length) = (other.fingerprint, other.draws, other.length)
     (isSerial, jump, waited, paused) = (false, other.jump, other.waited, other.paused)
+    drawsHash = other.drawsHash
   }
 
   /// A copy with the tables of another state, as a standby has them.
@@ -103,12 +105,15 @@ final class SearchState {
 
   /// Returns a hash of some tables and of the sequences. A transaction on those tables can see nothing else, apart from the time.
   func content(of tables: Set<Int>) -> UInt64 {
-    let sequences: UInt64 = draws.reduce(0) { sum, sequence in
-      var digest: Digest = Digest()
-      digest.mix(Row(.text(sequence.key)))
-      digest.mix(sequence.value.start &+ sequence.value.count)
-      return sum &+ digest.short.scrambled
-    }
+    let sequences: UInt64 =
+      drawsHash
+      ?? draws.reduce(0) { sum, sequence in
+        var digest: Digest = Digest()
+        Datum.text(sequence.key).eachWord { digest.mix($0) }
+        digest.mix(sequence.value.start &+ sequence.value.count)
+        return sum &+ digest.short.scrambled
+      }
+    drawsHash = sequences
     return sequences &+ rowContent(of: tables)
   }
 
@@ -147,7 +152,11 @@ extension TrialRegion.Draws {
 
   /// Returns the sequences that have changed since an earlier state.
   func advanced(since earlier: TrialRegion.Draws) -> [String] {
-    compactMap { name, own in earlier[name].map { $0 == own } == true ? nil : name }
+    // Two copies of one dictionary have the same order, and need no hashing.
+    guard !elementsEqual(earlier, by: { $0.value == $1.value && $0.key == $1.key }) else {
+      return []
+    }
+    return compactMap { name, own in earlier[name].map { $0 == own } == true ? nil : name }
   }
 }
 

@@ -60,9 +60,9 @@ final class SearchedRule {
     return SearchedRule(constraint, tables: Set(rules.flatMap(\.tables)))
   }
 
-  var isInvariant: Bool { invariant != nil }
+  private(set) lazy var isInvariant: Bool = invariant != nil
   var isConstraint: Bool { constraint != nil }
-  var isOfErrors: Bool { invariant == nil && constraint == nil }
+  var isOfErrors: Bool { !isInvariant && !isConstraint }
   var hasConflict: Bool { !conflicts.isEmpty }
 
   func noteConflict(among rivalry: Rivalry) {
@@ -81,11 +81,11 @@ final class SearchedRule {
   }
 
   /// Whether it may be broken for a time.
-  var isOnlyAtEnd: Bool { invariant?.when == .atEnd || responses != nil }
+  private(set) lazy var isOnlyAtEnd: Bool = invariant?.when == .atEnd || responses != nil
 
   /// Whether it reads what a jump on the way to a state has left out. It cannot be checked there.
   func isStale(in state: SearchState) -> Bool {
-    guard let jump = state.jump, invariant != nil else { return false }
+    guard let jump = state.jump, isInvariant else { return false }
     return !tables.isDisjoint(with: jump.staleTables) || responses != nil && jump.hasStaleResponses
   }
 

@@ -55,15 +55,19 @@ struct Caller: Hashable {
 }
 
 /// A call with its arguments.
-struct TrialCall {
+final class TrialCall {
   let plan: CallPlan
   let call: Call
   let caller: Caller
   /// The argument that selects its home. Nil unless `homes` routes it.
   let homeKey: Datum?
 
+  init(plan: CallPlan, call: Call, caller: Caller, homeKey: Datum?) {
+    (self.plan, self.call, self.caller, self.homeKey) = (plan, call, caller, homeKey)
+  }
+
   var transaction: Int { call.transaction }
-  var withoutWait: TrialCall { with(wait: .zero) }
+  var withoutWait: TrialCall { plan.wait == .zero ? self : with(wait: .zero) }
 
   func with(wait: Duration) -> TrialCall {
     TrialCall(plan: plan.with(wait: wait), call: call, caller: caller, homeKey: homeKey)
