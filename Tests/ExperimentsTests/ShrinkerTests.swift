@@ -106,7 +106,8 @@ import Testing
       in: try Runner.run(original, seed: 1, .forSearching).run, original)
     let changed = try original.changed(by: [change])
     let run = try Runner.run(changed, seed: 1, .forSearching).run
-    #expect(try circumstances.hold(in: run, changed) == isAccepted)
+    let hasOwnBug = try circumstances.hasOwnBug(changed, seed: run.seed)
+    #expect(try (circumstances.hold(in: run, changed) && !hasOwnBug) == isAccepted)
   }
 
   @Test(.slow) func whatDidNotBreakIsNotShrunk() throws {

@@ -62,7 +62,7 @@ struct ShrinkCommand: ParsableCommand {
       replay: broken.replay(of: scenario, variant: first.scenario.variant, seed: first.seed))
     report.isForCI = isForCI
     let summary = report.summary(
-      limit: Terminal.isInterrupted ? "interrupted" : "reached --runs \(runs)")
+      limit: Terminal.isInterrupted ? "interrupted" : "raise --runs")
     if let out { try WholeFile.write(report.document, to: out, backup: .always) }
     if format == .json {
       Terminal.out(report.json.text + "\n")

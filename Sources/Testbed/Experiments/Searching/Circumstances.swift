@@ -35,7 +35,7 @@ struct Circumstances: Sendable {
     }
   }
 
-  /// Returns whether a run that shows the anomaly meets the conditions too.
+  /// Returns whether a run that shows the anomaly meets the conditions too, apart from `hasOwnBug`.
   func hold(in run: Run, _ scenario: Scenario) throws -> Bool {
     if keptAssumptions, run.brokeAssumptions { return false }
     if served, run.measures.requests.ok == 0 { return false }
@@ -43,9 +43,13 @@ struct Circumstances: Sendable {
     let course: Reading.Course? = run.checks.first { $0.name == check }?.verdict.reading?.course
     if !healed, course == .healed { return false }
     if !wasUnmetAtStart, course == .unmetAtStart { return false }
-    if wasPromised, try !Self.isPromised(check, in: run, scenario) { return false }
-    return try !safeWhenSerial.prefix(scenario.faults.isEmpty ? 1 : 2).contains {
-      try Self.breaksWhenSerial(check, in: scenario, as: $0, seed: run.seed)
+    return try !wasPromised || Self.isPromised(check, in: run, scenario)
+  }
+
+  /// Whether a smaller scenario has a bug of its own, which needs no concurrency.
+  func hasOwnBug(_ scenario: Scenario, seed: UInt64) throws -> Bool {
+    try safeWhenSerial.prefix(scenario.faults.isEmpty ? 1 : 2).contains {
+      try Self.breaksWhenSerial(check, in: scenario, as: $0, seed: seed)
     }
   }
 

@@ -285,22 +285,30 @@ package struct Shrinker {
     }
     let seeds = [best.seed] + (1..<UInt64(seeds)).filter { $0 != best.seed }
     let mustBeAsExpected = best.isAsExpected
-    var found: Small?
+    // An explanation points to the operations worth retaining. Among few, it costs more than trying each.
+    var options: RunOptions = options
+    options.explainsRules = best.size.operations > ShrinkPass.few
+    var (found, hasOwnBug): (Small?, Bool) = (nil, false)
     Sweep(seeds.prefix(mostRuns - runs).map { Job(scenario: scenario, seed: $0) }, options).run(
-      threads: threads, isInterrupted: { found != nil },
-      keeping: { result -> Result<Small?, any Error> in
+      threads: threads, isInterrupted: { found != nil || hasOwnBug },
+      keeping: { result -> Result<(small: Small, hasOwnBug: Bool)?, any Error> in
         let isAsExpected = result.run.verdict == .holds
         guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else {
           return .success(nil)
         }
         let small = Small(result, of: scenario, showing: signature, isAsExpected: isAsExpected)
         guard limit.map({ small.size < $0 }) ?? true else { return .success(nil) }
-        return Result { try circumstances.hold(in: result.run, scenario) ? small : nil }
+        return Result {
+          guard try circumstances.hold(in: result.run, scenario) else { return nil }
+          return (small, try circumstances.hasOwnBug(scenario, seed: small.seed))
+        }
       },
       each: { _, result in
         runs += 1
         switch result.flatMap({ $0 }) {
-        case .success(let small): found = small
+        case .success(let shown):
+          hasOwnBug = shown?.hasOwnBug == true
+          found = hasOwnBug ? nil : shown?.small
         case .failure(let error): failure = failure ?? error.reasonOfFailure
         }
       })
