@@ -1,7 +1,9 @@
 // Opens the results file of a sweep, for the command line and for the library. A file that has runs is continued.
 
+import Recordings
 import Running
 import ScenarioFile
+import Simulation
 
 /// What to sweep. The seeds that it leaves open come from the file, if that exists.
 package struct SweepRequest {
@@ -55,9 +57,13 @@ package struct SweepRequest {
 
   /// The version does not cover strategies and workloads from other packages. One run of each variant does.
   private func sample() throws -> String {
-    var options = RunOptions.forDecisions
-    (options.probesRecovery, options.budget.triesWitnesses) = (false, false)
-    return try scenarios.map { try Runner.run($0, seed: $0.seed, options).run.digest }
-      .joined(separator: "\n")
+    try scenarios.map { scenario in
+      let notice: TrapNotice = TrapNotice(scenario, seed: scenario.seed)
+      defer { notice.withdraw() }
+      return try SimulatedRun(
+        measuring: scenario, seed: scenario.seed, .forDecisions, notice: notice
+      )
+      .recording.digest
+    }.joined(separator: "\n")
   }
 }
