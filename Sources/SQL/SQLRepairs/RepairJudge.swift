@@ -30,6 +30,9 @@ final class RepairJudge {
     case refusingMore
   }
 
+  /// The runs of some racing calls on the original, and on a repaired version.
+  private typealias Outcomes = (before: [ScriptOutcome], after: [ScriptOutcome])
+
   /// The times between the starts of racing calls. With a statement every 10 ms, the next call starts after each of the first ones.
   private static let offsets: [Duration] = [3, 13, 23, 33, 53, 103, 203].map { .milliseconds($0) }
   private static let statementDelay: DesignChange = .setting(
@@ -48,6 +51,7 @@ final class RepairJudge {
   /// Serial runs of the original.
   private var serialRuns: [(turns: [ClientTurn], outcome: ScriptOutcome)] = []
   private var serialOrders: [[ClientTurn]: ScriptOutcome] = [:]
+  private var knownOutcomes: [(calls: RacingCalls, outcomes: [ScriptOutcome])] = []
 
   /// - Parameter first: The first counterexample of the original.
   init(_ application: ApplicationText, first: RacingCalls) {
@@ -113,9 +117,10 @@ final class RepairJudge {
   func requireNoNewErrors(_ repaired: ScriptRunner, in counterexamples: [RacingCalls])
     throws(Objection)
   {
-    let pairs: [(before: [ScriptOutcome], after: [ScriptOutcome])] = counterexamples.map {
-      (outcomes(of: $0, on: original), outcomes(of: $0, on: repaired))
-    }
+    try requireNoNewErrors(in: counterexamples.map { outcomes(of: $0, beforeAnd: repaired) })
+  }
+
+  private func requireNoNewErrors(in pairs: [Outcomes]) throws(Objection) {
     func isNew(_ hasError: (ScriptOutcome) -> Bool) -> Bool {
       pairs.contains { $0.after.contains(where: hasError) && !$0.before.contains(where: hasError) }
     }
@@ -137,20 +142,37 @@ final class RepairJudge {
     // The preparing calls often bring a value to its limit, such as an empty wallet. A dropped call then looks like a refused one,
     // so the racing calls are also tested on the initial rows.
     let harmless: [RacingCalls] = counterexamples.compactMap(\.withoutPreparation).filter { calls in
-      outcomes(of: calls, on: original).allSatisfy {
+      originalOutcomes(of: calls).allSatisfy {
         (try? acceptance(of: $0, of: calls)) == .likeSerialOrder
       }
     }
     let all: [RacingCalls] = counterexamples + errors + harmless
-    try requireNoNewErrors(repaired, in: all)
-    for calls in all {
-      let after: [ScriptOutcome] = outcomes(of: calls, on: repaired)
+    let pairs: [Outcomes] = all.map { outcomes(of: $0, beforeAnd: repaired) }
+    try requireNoNewErrors(in: pairs)
+    for (calls, (before, after)) in zip(all, pairs) {
       // A run that fails has no outcome, and the conditions would then pass untested.
-      guard !after.isEmpty || outcomes(of: calls, on: original).isEmpty else { throw .doesNotLoad }
+      guard !after.isEmpty || before.isEmpty else { throw .doesNotLoad }
       for outcome in after { worst = max(worst, try acceptance(of: outcome, of: calls)) }
     }
     guard !delaysUnrelatedCalls(repaired, counterexamples) else { throw .delaysUnrelatedCalls }
     return worst
+  }
+
+  private func outcomes(of calls: RacingCalls, beforeAnd repaired: ScriptRunner) -> Outcomes {
+    (originalOutcomes(of: calls), outcomes(of: calls, on: repaired))
+  }
+
+  /// Every candidate is compared with the same runs of the original.
+  private func originalOutcomes(of calls: RacingCalls) -> [ScriptOutcome] {
+    let known = knownOutcomes.first { own, _ in
+      (own.turns, own.racing, own.isSelfContained) == (
+        calls.turns, calls.racing, calls.isSelfContained
+      )
+    }
+    if let known { return known.outcomes }
+    let found: [ScriptOutcome] = outcomes(of: calls, on: original)
+    knownOutcomes.append((calls, found))
+    return found
   }
 
   /// Runs racing calls in the counterexample's own schedule, and in several others.
