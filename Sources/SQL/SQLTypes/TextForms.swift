@@ -155,7 +155,7 @@ extension SQLType.Kind {
 
   /// A hyphen can follow any group of four digits.
   private static func uuid(from text: String) -> String? {
-    guard text.utf8.withContiguousStorageIfAvailable(isStandardUUID) != true else { return text }
+    guard text.utf8.withContiguousStorageIfAvailable(isInStandardForm) != true else { return text }
     var scanner = TextScanner(text)
     let hasBraces = scanner.accept("{")
     var result: [UInt8] = []
@@ -172,7 +172,8 @@ extension SQLType.Kind {
     return String(decoding: result, as: UTF8.self)
   }
 
-  private static func isStandardUUID(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
+  /// Whether a UUID is in lower case, and has its four hyphens.
+  private static func isInStandardForm(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
     bytes.count == 36
       && bytes.indices.allSatisfy { place in
         let isBetweenGroups: Bool = place == 8 || place == 13 || place == 18 || place == 23
