@@ -91,14 +91,6 @@ import Testing
     #expect(check?.verdict.validity == .holds, "\(document)")
   }
 
-  @Test(.slow) func theCallsOfAnExplanationAreTriedFirst() throws {
-    let scenario = try bank(
-      "kind: crdt", "invariants: [{sql: SELECT sum(balance) FROM accounts, expect: 90}]")
-    var shrinker = try #require(try Shrinker(scenario, seed: 1, check: nil, threads: 1))
-    shrinker.shrink(runs: 18)
-    #expect(shrinker.first.size.operations > 30 && shrinker.best.size.operations <= 4)
-  }
-
   private func cards(_ rule: String, _ script: String) throws -> Scenario {
     try loadFirst(
       """

@@ -7,8 +7,6 @@ import Simulation
 enum ShrinkPass {
   /// The strategy without the tuning options that a swarm draws.
   case tuning
-  /// Only the calls that the explanation of a broken SQL rule names, in place of a load that is drawn.
-  case explanation
   /// A script with shorter pauses.
   case idleTime
   /// Fewer faults, or once and at a named region what came often and anywhere.
@@ -20,9 +18,9 @@ enum ShrinkPass {
   /// Any setting left out, or any number another.
   case settings
 
-  /// The passes of one round. `tuning` and `idleTime` are cheap, and come again once the load has become a short script.
+  /// The passes of one round. The first two are cheap, and come again once the load has become a short script.
   static let order: [ShrinkPass] = [
-    .explanation, .tuning, .idleTime, .faults, .load, .operations, .tuning, .idleTime, .settings,
+    .tuning, .idleTime, .faults, .load, .operations, .tuning, .idleTime, .settings,
   ]
 
   /// Whether its first candidates are worth another try as soon as one has succeeded.
@@ -53,10 +51,8 @@ enum ShrinkPass {
       // A long script has thousands of numbers, and none is worth a run.
       let tree = small.scenario.source
       trees = tree.simpler(keeping: kept + (small.size.operations > Self.few ? ["script"] : []))
-    case .explanation where small.scenario.tableWorkload == nil || small.scenario.script != nil:
-      return []
-    case .explanation, .operations:
-      return small.fewerRows.prefix(self == .explanation ? 1 : .max).map { rows in
+    case .operations:
+      return small.fewerRows.map { rows in
         { small.scenario.scripted(rows.map { small.turns[$0] }, seed: small.seed) }
       }
     }
