@@ -177,8 +177,9 @@ extension SQLType.Kind {
     bytes.count == 36
       && bytes.indices.allSatisfy { place in
         let isBetweenGroups: Bool = place == 8 || place == 13 || place == 18 || place == 23
-        return isBetweenGroups
-          ? bytes[place] == 45 : bytes[place] &- 48 < 10 || bytes[place] &- 97 < 6
+        let byte: UInt8 = bytes[place]
+        let isDigit: Bool = byte &- UInt8(ascii: "0") < 10 || byte &- UInt8(ascii: "a") < 6
+        return isBetweenGroups ? byte == UInt8(ascii: "-") : isDigit
       }
   }
 

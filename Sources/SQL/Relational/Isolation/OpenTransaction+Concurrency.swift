@@ -88,7 +88,7 @@ extension OpenTransaction: SQLConcurrency {
     else { return try storage.eachRow(of: table, matching: lookup, values, columns: columns, body) }
     // The old versions of the changed rows take their places among the others.
     func precedes(_ left: [SQLValue], _ right: [SQLValue]) -> Bool {
-      model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 } ?? 0 < 0
+      model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 }?.signum() == -1
     }
     var waiting: ArraySlice<[SQLValue]> = try old.values.filter(\.exists)
       .map { try model.row(from: $0.values) }.sorted(by: precedes)[...]

@@ -265,7 +265,7 @@ final class RegionStorage: SQLStorage {
     }
     let connection: Connection = connection(reading: table)
     let width: Int = cache.tables[table].columns.count
-    // Transactions read the same rows again and again, so they parse a text once. SQLite is quicker at all other values.
+    // Transactions often read a row again, so values that need parsing come from the decoded rows. SQLite supplies all others faster.
     let parsesText: Bool =
       wanted.map { sequences != nil && $0.contains { model.type(ofColumn: $0).needsParsing } }
       ?? true

@@ -18,7 +18,7 @@ extension Binder {
   ///
   /// - Parameters:
   ///   - isLazy: Whether an error in a column counts only if an outer query uses the column.
-  ///   - most: The number of rows that its user fetches. It may return more.
+  ///   - most: The number of rows that the caller needs. The query may return more.
   func bind(_ query: Syntax.Query, isLazy: Bool = false, most: Int = .max) throws -> BoundQuery {
     queryDepth += 1
     defer { queryDepth -= 1 }

@@ -92,7 +92,7 @@ struct Equality: Sendable {
     )
   }
 
-  /// Has the values that another equality takes over the rows of a query. The frame caches those rows under their slot.
+  /// Matches each value that `other` has for any row of a query. The frame caches those rows under their slot.
   init(anyOf other: Equality, forEachRowOf query: BoundQuery, in querySlot: Int) {
     (slot, column, triggerField, source, isComputed) = (other.slot, other.column, nil, nil, true)
     dependencies = other.dependencies.filter { $0 != querySlot }

@@ -3,7 +3,7 @@
 
 import SQLTypes
 
-/// A scan whose first table has many rows to offer.
+/// A scan whose first table has many matching rows.
 struct LongSearch {
   private let scan: Scan
   private let table: TableScan
@@ -16,7 +16,7 @@ struct LongSearch {
   /// - Parameter needsKeyOrder: Whether the rows must come in the order of the first table's primary key.
   init?(in scan: Scan, needsKeyOrder: Bool, _ frame: Frame) throws {
     let session: SQLSession = frame.session
-    // A log needs the number of all rows that match.
+    // The search for conflicts keeps a log, which needs the number of all rows that match.
     guard session.log == nil, let table = scan.root?.firstTable,
       !(needsKeyOrder && session.hasWrittenRows(in: table.table, before: frame.snapshot)),
       let (key, rowCount) = try table.longSearch(frame)
@@ -54,7 +54,7 @@ extension TableScan {
   /// A search of fewer rows is read to its end, which gives exact counts of the work.
   private static let leastRowsOfLongSearch: Int = 256
 
-  /// Returns the values of its only search with about the number of their rows. Returns nil if a shortcut would spare little.
+  /// Returns the values that it searches for, and about how many rows match. Returns nil unless it makes one search of many rows.
   func longSearch(_ frame: Frame) throws -> (key: [SQLValue], rowCount: Int)? {
     guard let storage = frame.session.storage, storage.streamsRows, hasOneKey, !isByKey else {
       return nil
@@ -74,7 +74,7 @@ extension TableScan {
 }
 
 extension Scan {
-  /// Whether it finds the committed rows in some order. A storage returns those of a search in the order of their keys.
+  /// Whether the scan finds the committed rows in the given order. A storage returns rows in the order of their keys.
   ///
   /// - Parameter fixed: The equalities that have one value for the whole scan.
   func followsKey(

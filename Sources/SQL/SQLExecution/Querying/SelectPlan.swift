@@ -23,7 +23,7 @@ struct SelectPlan: Sendable {
   let distinct: [Int]?
   let skip: BoundExpression?
   let limit: BoundExpression?
-  /// The number of rows that its user fetches, as `EXISTS` does one. It may produce more.
+  /// The number of rows that the caller needs, such as one for `EXISTS`. The plan may produce more.
   let most: Int
   /// Whether it is a subquery whose columns PostgreSQL computes only where the outer query uses them.
   let isLazy: Bool

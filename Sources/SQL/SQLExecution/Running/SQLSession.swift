@@ -14,7 +14,7 @@ package protocol SQLStorage: AnyObject {
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue], columns: [Int]?,
     _ body: ([SQLValue]) throws -> Void
   ) throws
-  /// Whether `eachRow` finds its rows one by one, so that a query can spare it the rest.
+  /// Whether `eachRow` finds its rows one by one, so that a query saves work if it stops early.
   var streamsRows: Bool { get }
   /// Returns about the value that the column of a lookup's range has after some of its rows. It must
   /// be nil unless more rows than that are in the range, and may always be nil.

@@ -285,7 +285,7 @@ package struct Shrinker {
     }
     let seeds = [best.seed] + (1..<UInt64(seeds)).filter { $0 != best.seed }
     let mustBeAsExpected = best.isAsExpected
-    // An explanation points to the operations worth retaining. Among few, it costs more than trying each.
+    // An explanation names the operations worth retaining. In a short script, trying each operation costs less than explaining.
     var options: RunOptions = options
     options.explainsRules = best.size.operations > ShrinkPass.few
     var (found, hasOwnBug): (Small?, Bool) = (nil, false)
