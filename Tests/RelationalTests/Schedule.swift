@@ -41,12 +41,12 @@ struct Schedule {
   }
 }
 
-func run(_ text: String, _ queries: [String], in region: String = "a") throws -> (
+func run(_ text: String, _ queries: [String], in region: String = "a", seed: UInt64 = 1) throws -> (
   run: Run, rows: [[String]]
 ) {
   let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
   defer { try? FileManager.default.removeItem(atPath: folder) }
-  let run = try simulate(text, keepingDatabasesIn: folder)
+  let run = try simulate(text, seed: seed, keepingDatabasesIn: folder)
   let database = try Connection(path: "\(folder)/\(region).sqlite")
   return (run, try queries.map { try database.rows($0).map { $0.joined(separator: "|") }.sorted() })
 }

@@ -53,6 +53,11 @@ extension OpenTransaction: SQLConcurrency {
     }
   }
 
+  /// Whether its commit fails if another one has changed what a search of a version has examined.
+  func validatesSearches(at version: Int) -> Bool {
+    control == .optimistic && level == .serializable && version != .max
+  }
+
   func eachRow(
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int,
     columns: [Int]?, _ body: ([SQLValue]) throws -> Void
@@ -65,8 +70,7 @@ extension OpenTransaction: SQLConcurrency {
     let (storage, model): (RegionStorage, TableModel) = (
       region.storage, region.storage.schema.tables[table]
     )
-    let isValidated: Bool = control == .optimistic && level == .serializable && version != .max
-    if version == Self.lockedVersion && nextKeyLocks == nil || isValidated {
+    if version == Self.lockedVersion && nextKeyLocks == nil || validatesSearches(at: version) {
       let span: Span = Span(of: table, model, matching: lookup, values)
       if control == .shardLocks {
         let found: [[SQLValue]] = try rows(of: table, matching: lookup, values)
@@ -88,7 +92,8 @@ extension OpenTransaction: SQLConcurrency {
     else { return try storage.eachRow(of: table, matching: lookup, values, columns: columns, body) }
     // The old versions of the changed rows take their places among the others.
     func precedes(_ left: [SQLValue], _ right: [SQLValue]) -> Bool {
-      model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 }?.signum() == -1
+      if let order = lookup.order { return order.precedes(left, right) }
+      return model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 }?.signum() == -1
     }
     var waiting: ArraySlice<[SQLValue]> = try old.values.filter(\.exists)
       .map { try model.row(from: $0.values) }.sorted(by: precedes)[...]

@@ -228,6 +228,14 @@ extension OpenTransaction: SQLStorage {
 
   var streamsRows: Bool { true }
 
+  /// A search that locks or validates what it examines must have PostgreSQL's plan.
+  func orderedRows(in order: RowOrder, at version: Int) -> OrderedRows? {
+    guard version != Self.lockedVersion, !validatesSearches(at: version), control != .innodb else {
+      return nil
+    }
+    return region.storage.orderedRows(in: order, at: version)
+  }
+
   func approximateRowCount(of table: Int) -> Int { region.storage.approximateRowCount(of: table) }
 
   func rowCount(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> Int {

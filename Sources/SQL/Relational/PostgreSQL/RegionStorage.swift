@@ -259,6 +259,11 @@ final class RegionStorage: SQLStorage {
     }
     guard case (var identity, let data)? = bindings(of: lookup, values, in: model) else { return }
     if searches != nil { note(lookup, data, in: table) }
+    if let order = lookup.order, let sorted = orderedRows(in: order, at: .max) {
+      return try sorted.eachKey(matching: values) {
+        try eachRow(of: table, matching: model.uniques[0].lookup, $0, columns: wanted, body)
+      }
+    }
     if let found = indexedRows(of: table, matching: lookup, data) {
       for row in found { try body(self.values(of: row, in: model, columns: wanted)) }
       return
@@ -314,6 +319,12 @@ final class RegionStorage: SQLStorage {
   }
 
   var streamsRows: Bool { visibleRows == nil }
+
+  /// Queries on the final rows get none. Those rows pass from run to run, and a query's work must not depend on earlier runs.
+  func orderedRows(in order: RowOrder, at version: Int) -> OrderedRows? {
+    guard sequences != nil, transaction == nil, visibleRows == nil else { return nil }
+    return cache.postponed[order.table]?.orderedRows(in: order, schema)
+  }
 
   func rowCount(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> Int {
     let model: TableModel = schema.tables[table]

@@ -107,6 +107,13 @@ extension TableModel {
     try data.indices.map { try value(of: data[$0], inColumn: $0) }
   }
 
+  /// Returns a row whose other columns are NULL.
+  func row(from data: [Datum], columns: [Int]) throws -> [SQLValue] {
+    var row: [SQLValue] = Array(copying: .null, count: data.count)
+    for column in columns { row[column] = try value(of: data[column], inColumn: column) }
+    return row
+  }
+
   func value(of datum: Datum, inColumn column: Int) throws -> SQLValue {
     if case .integer(let whole) = datum, column < integerRanges.count,
       integerRanges[column]?.contains(whole) == true

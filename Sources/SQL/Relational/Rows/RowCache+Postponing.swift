@@ -12,11 +12,33 @@ final class PostponedTable {
   /// The version that SQLite still has of each row that differs.
   fileprivate(set) var unwritten: [Key: RowImage] = [:]
   fileprivate(set) var indexes: [(index: RowIndex, query: Statement)] = []
+  private var sorted: [OrderedRows] = []
 
   /// Returns nil if SQLite must compute some of its columns.
   init?(_ model: TableModel) {
     guard model.generated.isEmpty, !model.isAbsent else { return nil }
     self.model = model
+  }
+
+  func orderedRows(in order: RowOrder, _ schema: DatabaseSchema) -> OrderedRows {
+    if let known = sorted.first(where: { $0.order === order }) { return known }
+    sorted.append(OrderedRows(order, schema))
+    return sorted[sorted.count - 1]
+  }
+
+  /// Follows the change of a committed row. A row that does not exist has no values.
+  ///
+  /// - Parameter key: The row's key, if SQLite does not get the change yet.
+  func replace(_ old: [Datum], with new: [Datum], unwrittenAt key: Key?) {
+    for (index, _) in indexes { index.replace(old, with: new, unwrittenAt: key) }
+    for rows in sorted {
+      let columns: [Int] = rows.order.columns
+      guard old.isEmpty || new.isEmpty || columns.contains(where: { old[$0] != new[$0] }) else {
+        continue
+      }
+      if !old.isEmpty { rows.add(try model.row(from: old, columns: columns), sign: -1) }
+      if !new.isEmpty { rows.add(try model.row(from: new, columns: columns), sign: 1) }
+    }
   }
 }
 

@@ -176,9 +176,8 @@ final class RowCache {
   }
 
   func setCommittedRow(_ row: RowImage, _ value: Datum, at key: Key, isInSQLite: Bool) {
-    for (index, _) in postponed[row.table]?.indexes ?? [] {
-      index.replace(committedRow(key).values, with: row.values, unwrittenAt: isInSQLite ? nil : key)
-    }
+    postponed[row.table]?.replace(
+      committedRow(key).values, with: row.values, unwrittenAt: isInSQLite ? nil : key)
     (entries[Int(key)].row, entries[Int(key)].value) = (row, value)
   }
 

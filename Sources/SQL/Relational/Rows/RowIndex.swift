@@ -58,10 +58,15 @@ final class RowIndex {
     return found
   }
 
+  /// Returns the place of a row's key among some rows, and whether one of them has that key.
+  private func place(of row: [Datum], in rows: [[Datum]]) -> (index: Int, isTaken: Bool) {
+    let index: Int = rows.partition { !precedes($0, row) }
+    return (index, index < rows.count && !precedes(row, rows[index]))
+  }
+
   private func put(_ row: [Datum], into rows: inout [[Datum]]) {
-    let place: Int = rows.partition { !precedes($0, row) }
-    let isNew: Bool = place == rows.count || precedes(row, rows[place])
-    if isNew { rows.insert(row, at: place) } else { rows[place] = row }
+    let (index, isTaken): (Int, Bool) = place(of: row, in: rows)
+    if isTaken { rows[index] = row } else { rows.insert(row, at: index) }
   }
 
   /// Follows the change of a committed row. A row that does not exist has no values.
@@ -69,11 +74,13 @@ final class RowIndex {
   /// - Parameter key: The row's key, if SQLite does not get the change yet.
   func replace(_ old: [Datum], with new: [Datum], unwrittenAt key: Key?) {
     let (left, entered): (Datum?, Datum?) = (value(of: old), value(of: new))
-    if let left, left != entered, let place = rows.index(forKey: left) {
-      rows.values[place].removeAll { row in self.key.allSatisfy { row[$0] == old[$0] } }
+    if let left, left != entered, let list = rows.index(forKey: left),
+      case (let index, true) = place(of: old, in: rows.values[list])
+    {
+      rows.values[list].remove(at: index)
     }
     guard let entered else { return }
-    if let place = rows.index(forKey: entered) { put(new, into: &rows.values[place]) }
+    if let list = rows.index(forKey: entered) { put(new, into: &rows.values[list]) }
     if let key, left != entered, unwritten[entered]?.last != key {
       unwritten[entered, default: []].append(key)
     }

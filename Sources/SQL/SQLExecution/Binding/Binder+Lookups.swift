@@ -10,9 +10,9 @@ extension Binder {
   func scan(_ input: Input?, where syntax: Syntax.Expression?, orderedBy ordering: [String] = [])
     throws -> Scan
   {
-    let conjuncts: [BoundExpression] = try syntax.map(filters) ?? []
+    let slots: [Int] = input?.slots ?? []
+    let conjuncts: [BoundExpression] = try syntax.map { try filters($0, of: slots) } ?? []
     let condition = conjuncts.isEmpty ? nil : try logic(conjuncts, decidedBy: false) { $0 }
-    let slots = input?.slots ?? []
     let keys: [JoinKey] = condition?.joinKeys ?? []
     let root = input.map {
       node(
@@ -51,10 +51,19 @@ extension Binder {
   }
 
   /// Like PostgreSQL, it tests the cheapest conditions first. The order decides whether one that would fail is reached.
-  private func filters(_ syntax: Syntax.Expression) throws -> [BoundExpression] {
+  private func filters(_ syntax: Syntax.Expression, of slots: [Int]) throws -> [BoundExpression] {
     let all = try syntax.conjuncts.map { conjunct in
-      let earlier = cost
-      return (bound: try bind(conjunct, as: .boolean), cost: cost - earlier)
+      let (earlierCost, firstReference, earlierCalls) = (cost, references.count, unsteadyCalls)
+      let bound: BoundExpression = try bind(conjunct, as: .boolean)
+      let used: ArraySlice<Reference> = references[firstReference...]
+      if let slot = used.first?.slot, slots.contains(slot), used.allSatisfy({ $0.slot == slot }),
+        unsteadyCalls == earlierCalls, conjunct.usesOnlyConstants(andColumns: used.count)
+      {
+        rowFilters[slot, default: RowFilter(slot: slot)].conditions.append(bound.evaluate)
+        rowFilters[slot]?.columns += used.map(\.column)
+        rowFilters[slot]?.slotCount = slotCount
+      }
+      return (bound: bound, cost: cost - earlierCost)
     }
     return all.sorted { $0.cost < $1.cost }.map(\.bound)
   }
@@ -243,5 +252,22 @@ extension Binder {
   private static func usable(_ equalities: [Equality], for slot: Int, pending: [Int]) -> [Equality]
   {
     equalities.filter { $0.slot == slot && !$0.dependencies.contains(where: pending.contains) }
+  }
+}
+
+extension Syntax.Expression {
+  /// Whether it has no call, parameter or subquery. A name can also be a variable, so it must have as many names as columns.
+  fileprivate func usesOnlyConstants(andColumns count: Int) -> Bool {
+    var names: Int = 0
+    for node in nodes {
+      switch node.kind {
+      case .column: names += 1
+      case .null, .boolean, .number, .string, .operation, .and, .or, .not, .isDistinct, .isNull,
+        .isTruth, .cast, .array, .member, .quantified(_, _, nil):
+        continue
+      default: return false
+      }
+    }
+    return names == count
   }
 }

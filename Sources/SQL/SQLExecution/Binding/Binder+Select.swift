@@ -111,6 +111,13 @@ extension Binder {
         ["min", "max"].contains($0.overload.builtin.name)
           && hasIndex(orderedBy: $0.arguments.first?.column, after: fixed)
       }
+    // With a list of values, only the caller knows at which row the simulated server would stop.
+    let isLimited: Bool =
+      query.limit != nil || most < .max && scan.root?.firstTable?.hasOneKey == true
+    let firstRows: [(BoundExpression, SortOrder)]? =
+      isPlain && isLimited
+      ? zip(order, query.order).map { (columns[$0], SortOrder($1)) }
+      : groups.isEmpty && !hasVolatileCondition ? Self.order(ofExtreme: grouping.aggregates) : nil
     let plan = SelectPlan(
       scan: scan, slots: scan.slots + [grouping.aggregateSlot, grouping.windowSlot],
       groups: isGrouped ? groups : nil,
@@ -124,6 +131,10 @@ extension Binder {
         && scan.followsKey(
           zip(order, query.order).map { (columns[$0], $1.isDescending) }, fixed, schema),
       hasSets: columns.contains(where: \.isSet),
+      sortedSearch: firstRows.flatMap {
+        bindsLoneQuery
+          ? nil : SortedSearch(scan, by: $0, slicedOrder: slicedOrder, rowFilters, schema)
+      },
       running: bindsLoneQuery && isGrouped && hasOnlyTables && unsteadyCalls == earlierUnsteadyCalls
         ? RunningGroupPlan(
           scan, references: references[filtered], groups: groups, grouping.aggregates,
@@ -136,6 +147,16 @@ extension Binder {
       bound.scan = scan
     }
     return bound
+  }
+
+  /// Returns the order whose first row decides a lone `min` or `max`. Returns nil for any other aggregates.
+  private static func order(ofExtreme calls: [AggregateCall]) -> [(BoundExpression, SortOrder)]? {
+    guard calls.count == 1, case let name = calls[0].overload.builtin.name,
+      name == "min" || name == "max", calls[0].filter == nil,
+      // Equal values of another type can differ in their text.
+      case let type = calls[0].arguments[0].type, type.hasStoredOrder, type.kind != .citext
+    else { return nil }
+    return [(calls[0].arguments[0], SortOrder(isDescending: name == "max", hasNullsFirst: false))]
   }
 
   /// A table that several clauses name gets the strongest mode, and the policy that waits least.

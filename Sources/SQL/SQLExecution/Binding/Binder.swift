@@ -59,6 +59,8 @@ final class Binder {
   var targetSlots: Set<Int> = []
   /// For the slot of each table.
   private(set) var usedColumns: [Int: UsedColumns] = [:]
+  /// For the slot of each table whose `WHERE` has such conditions.
+  var rowFilters: [Int: RowFilter] = [:]
   /// The slots of the functions in `FROM` that return one value. Their alias stands for that value, and not for a row.
   var scalarSlots: Set<Int> = []
   /// The values of the variables that are the same in each call of a trigger, by position.

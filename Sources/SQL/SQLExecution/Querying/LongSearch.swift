@@ -52,7 +52,7 @@ struct LongSearch {
 
 extension TableScan {
   /// A search of fewer rows is read to its end, which gives exact counts of the work.
-  private static let leastRowsOfLongSearch: Int = 256
+  static let leastRowsOfLongSearch: Int = 256
 
   /// Returns the values that it searches for, and about how many rows match. Returns nil unless it makes one search of many rows.
   func longSearch(_ frame: Frame) throws -> (key: [SQLValue], rowCount: Int)? {
@@ -97,7 +97,7 @@ extension Scan {
 
 extension Scan.Node {
   /// The table of its outermost loop.
-  fileprivate var firstTable: TableScan? {
+  var firstTable: TableScan? {
     switch self {
     case .table(let table): table
     case .join(let left, _, _, _): left.firstTable

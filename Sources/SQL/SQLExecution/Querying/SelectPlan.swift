@@ -40,6 +40,7 @@ struct SelectPlan: Sendable {
   let findsRowsInOrder: Bool
   /// Whether a column is a set-returning function.
   let hasSets: Bool
+  let sortedSearch: SortedSearch?
   let running: RunningGroupPlan?
 
   private static let mostSlicedRows: Int = 10_000
@@ -57,8 +58,18 @@ struct SelectPlan: Sendable {
     try produce(frame, mayStop: true, consume)
   }
 
-  /// Rows are locked, and their volatile columns computed, only when they are fetched.
   private func produce(_ frame: Frame, mayStop: Bool, _ consume: BoundQuery.Consumer) throws {
+    guard let sortedSearch else { return try produce(from: nil, frame, mayStop: mayStop, consume) }
+    try sortedSearch.run(frame) { try produce(from: $0, frame, mayStop: mayStop, consume) }
+  }
+
+  /// Rows are locked, and their volatile columns computed, only when they are fetched.
+  ///
+  /// - Parameter sortedMatches: Replaces the scan.
+  private func produce(
+    from sortedMatches: SortedSearch.Matches?, _ frame: Frame, mayStop: Bool,
+    _ consume: BoundQuery.Consumer
+  ) throws {
     let (skipped, count) = (try size(skip, frame) ?? 0, try size(limit, frame) ?? .max)
     guard count > 0 else { return }
     let (isStreaming, keys) = (
@@ -109,6 +120,13 @@ struct SelectPlan: Sendable {
       }
       return wantsMore
     }
+    if let sortedMatches, isPlain {
+      return try sortedMatches {
+        let state: State = frame.save(scan.slots)
+        defer { frame.restore(state, to: scan.slots) }
+        return try deliver(state, nil) && position - skipped < most
+      }
+    }
     if mayStop, scansLazily || locksEntries, isStreaming, groups == nil, windows.isEmpty {
       _ = try deliverAsFound(by: scan)
       return
@@ -155,7 +173,7 @@ struct SelectPlan: Sendable {
       }
     }
     let earlierWork: ExecutedWork = frame.session.work
-    var states = try groups.map { try grouped(by: $0, frame) } ?? scan.states(frame)
+    var states = try groups.map { try grouped(by: $0, sortedMatches, frame) } ?? scan.states(frame)
     let wanted: Int = min(skipped, states.count) + min(count, states.count)
     if needsSort, states.count > 1 {
       frame.session.work.sort(
@@ -258,7 +276,11 @@ struct SelectPlan: Sendable {
 
   /// Returns a state for each group, in the order of first appearance. Only the first row of a
   /// group and the arguments of its aggregates are kept during the scan.
-  private func grouped(by keys: [BoundExpression], _ frame: Frame) throws -> [State] {
+  ///
+  /// - Parameter sortedMatches: If set, its first row decides the aggregate.
+  private func grouped(
+    by keys: [BoundExpression], _ sortedMatches: SortedSearch.Matches?, _ frame: Frame
+  ) throws -> [State] {
     if let values = running?.values(frame) {
       let state: State = frame.save(scan.slots) + [TableRow(values)]
       frame.restore(state, to: slots)
@@ -270,7 +292,9 @@ struct SelectPlan: Sendable {
     var positions: [[SQLValue]: Int] = [:]
     var last: (key: [SQLValue], index: Int) = ([], 0)
     let noInputs: [AggregateCall.Input] = aggregates.map { _ in AggregateCall.Input() }
-    try scan.eachMatch(frame, isLazy: false) { [scanned = scan.slots, aggregates] in
+    let (scanned, aggregates, needsAllRows) = (scan.slots, aggregates, sortedMatches == nil)
+    /// Returns whether more rows are needed.
+    func addMatch() throws -> Bool {
       rowCount += 1
       let key: [SQLValue] = keys.isEmpty ? [] : try frame.values(of: keys)
       // The rows of a group often follow each other.
@@ -289,8 +313,9 @@ struct SelectPlan: Sendable {
       for call in aggregates.indices {
         try aggregates[call].addRow(of: frame, to: &groups[index].inputs[call])
       }
-      return true
+      return needsAllRows
     }
+    try sortedMatches?(addMatch) ?? scan.eachMatch(frame, isLazy: false, addMatch)
     if !keys.isEmpty { frame.session.work.steps += rowCount }
     if isOrderedByIndex { frame.session.work.stopEarly(at: 1, of: rowCount, since: earlierWork) }
     if rowCount >= RunningGroups.leastRows, groups.count == 1 {

@@ -7,8 +7,14 @@ struct SortOrder: Sendable {
   let isDescending: Bool
   private let hasNullsFirst: Bool
 
+  static let ascending: SortOrder = SortOrder(isDescending: false, hasNullsFirst: false)
+
+  init(isDescending: Bool, hasNullsFirst: Bool) {
+    (self.isDescending, self.hasNullsFirst) = (isDescending, hasNullsFirst)
+  }
+
   init(_ syntax: Syntax.Ordering) {
-    (isDescending, hasNullsFirst) = (syntax.isDescending, syntax.hasNullsFirst)
+    self.init(isDescending: syntax.isDescending, hasNullsFirst: syntax.hasNullsFirst)
   }
 
   /// Returns whether one list of sort keys comes before another.

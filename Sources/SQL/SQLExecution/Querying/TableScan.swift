@@ -64,7 +64,8 @@ final class TableScan: Sendable {
     }
     try eachKey(frame) { key in
       if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }
-      if slice == nil {
+      // The caller notes the search of a slice, and that of sorted rows.
+      if slice == nil, lookup.order == nil {
         try session.concurrency?.noteSearch(of: table, matching: lookup, key, at: snapshot.version)
       }
       let earlier: Int = frame.lockableRows

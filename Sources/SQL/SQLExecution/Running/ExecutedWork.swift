@@ -40,6 +40,22 @@ package struct ExecutedWork: Sendable {
     steps = share(steps, after: earlier.steps)
   }
 
+  /// Returns the reading that was done after an earlier count.
+  func reading(since earlier: ExecutedWork) -> ExecutedWork {
+    var own: ExecutedWork = ExecutedWork()
+    (own.searches, own.steps) = (searches - earlier.searches, steps - earlier.steps)
+    own.fetchedRows = fetchedRows - earlier.fetchedRows
+    own.scannedRows = scannedRows - earlier.scannedRows
+    return own
+  }
+
+  /// Replaces the reading that was done after an earlier count.
+  mutating func setReading(to other: ExecutedWork, since earlier: ExecutedWork) {
+    (searches, steps) = (earlier.searches + other.searches, earlier.steps + other.steps)
+    fetchedRows = earlier.fetchedRows + other.fetchedRows
+    scannedRows = earlier.scannedRows + other.scannedRows
+  }
+
   /// Counts the comparisons that find the first rows in an order. With a limit, a heap rejects most rows at once.
   ///
   /// - Parameter keys: The types of the sort keys. Text takes twice as long to compare as a number.

@@ -57,7 +57,7 @@ final class Frame {
   var lockableRows: Int = 0
   /// By slot, how often the running statement has searched a table for a join.
   @exclusivity(unchecked) var joinSearches: [Int: Int] = [:]
-  /// By slot, the rows that a running `LongSearch` has visited.
+  /// By slot, the rows that a running `LongSearch` or `SortedSearch` has visited. These count their own work.
   @exclusivity(unchecked) var longSearches: [Int: Int] = [:]
 
   init(_ session: SQLSession, slots: Int) {

@@ -16,6 +16,8 @@ package protocol SQLStorage: AnyObject {
   ) throws
   /// Whether `eachRow` finds its rows one by one, so that a query saves work if it stops early.
   var streamsRows: Bool { get }
+  /// Returns the rows that the storage keeps in an order from now on. Nil if a search of that version cannot use them.
+  func orderedRows(in order: RowOrder, at version: Int) -> OrderedRows?
   /// Returns about the value that the column of a lookup's range has after some of its rows. It must
   /// be nil unless more rows than that are in the range, and may always be nil.
   func value(
@@ -42,6 +44,8 @@ package protocol SQLStorage: AnyObject {
 
 extension SQLStorage {
   package var streamsRows: Bool { false }
+
+  package func orderedRows(in order: RowOrder, at version: Int) -> OrderedRows? { nil }
 
   package func approximateRowCount(of table: Int) -> Int {
     rowCount(of: table, matching: RowLookup(terms: []), [])
@@ -310,12 +314,33 @@ package final class SQLSession {
     return rows
   }
 
-  /// Passes the rows of a search to `body`, as the storage finds them. The transaction's own rows come last.
+  /// Passes the rows of a search to `body`, as the storage finds them. The transaction's own rows come last, or in the lookup's
+  /// order after the rows that equal them.
   ///
   /// - Parameter columns: If set, the other columns of a committed row may be NULL.
   func eachRow(
     of table: Int, matching lookup: RowLookup, _ values: [SQLValue], snapshot: Snapshot,
     columns: [Int]? = nil, _ body: (TableRow) throws -> Void
+  ) throws {
+    guard let order = lookup.order else {
+      try eachCommittedRow(of: table, matching: lookup, values, snapshot, columns: columns, body)
+      return try eachOwnRow(of: table, matching: lookup, values, snapshot, body)
+    }
+    var own: ArraySlice<TableRow> = []
+    try eachOwnRow(of: table, matching: lookup, values, snapshot) { own.append($0) }
+    own.sort { order.precedesWithoutKey($0.values, $1.values) }
+    try eachCommittedRow(of: table, matching: lookup, values, snapshot, columns: columns) { row in
+      while let first = own.first, order.precedesWithoutKey(first.values, row.values) {
+        try body(own.removeFirst())
+      }
+      try body(row)
+    }
+    try own.forEach(body)
+  }
+
+  private func eachCommittedRow(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], _ snapshot: Snapshot,
+    columns: [Int]?, _ body: (TableRow) throws -> Void
   ) throws {
     let tracksOrigins: Bool = loneQuery?.tracksOrigins != false
     let hidesRows: Bool = hasReplacedCommittedRows(in: table)
@@ -332,6 +357,12 @@ package final class SQLSession {
       try storage?.eachRow(
         of: table, matching: lookup, values, columns: columns, visit)
     }
+  }
+
+  private func eachOwnRow(
+    of table: Int, matching lookup: RowLookup, _ values: [SQLValue], _ snapshot: Snapshot,
+    _ body: (TableRow) throws -> Void
+  ) throws {
     for change in try written(in: table, matching: lookup, values) {
       try countStep()
       if change < snapshot.changes, changes[change].replacement ?? .max >= snapshot.changes {

@@ -235,9 +235,14 @@ package final class RowLookup: Sendable {
   package let plainColumns: [Int]?
   /// A storage may leave out the rows beyond it.
   package let range: ValueRange?
+  /// If set, the rows come from the storage's `OrderedRows`, and not in the order of their keys.
+  package let order: RowOrder?
 
-  init(terms: [RowExpression], predicate: RowExpression? = nil, range: ValueRange? = nil) {
-    (self.terms, self.predicate, self.range) = (terms, predicate, range)
+  init(
+    terms: [RowExpression], predicate: RowExpression? = nil, range: ValueRange? = nil,
+    order: RowOrder? = nil
+  ) {
+    (self.terms, self.predicate, self.range, self.order) = (terms, predicate, range, order)
     columns = terms.flatMap(\.columns) + (predicate?.columns ?? [])
     plainColumns = predicate == nil && terms.allSatisfy { $0.column != nil } ? columns : nil
     identity = terms.map(\.number) + (predicate.map { [.min, $0.number] } ?? [])
