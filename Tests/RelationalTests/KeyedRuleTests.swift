@@ -110,6 +110,11 @@ import Testing
             result.rows.map { "\($0)" }.sorted() == whole.rows.map { "\($0)" }.sorted(),
             "state \(state): \(sql)")
         }
+        let explained = try tables.explainedResult(ofRule: sql, limit: 500, seed: 0)
+        #expect(
+          explained.rows.map { "\($0)" }.sorted() == whole.rows.map { "\($0)" }.sorted()
+            && (explained.columns, explained.tables) == (whole.columns, whole.tables),
+          "state \(state): \(sql)")
         work[sql] = (
           results[0].work + (work[sql]?.followed ?? 0), whole.work + (work[sql]?.whole ?? 0)
         )

@@ -193,6 +193,20 @@ package final class FinalTables {
     return result
   }
 
+  /// Runs a rule's query, and explains it. One that follows the changed rows looks only at the keys that have rows.
+  package func explainedResult(ofRule sql: String, limit: Int, seed: UInt64) throws(SQLError)
+    -> QueryResult
+  {
+    cache.sandbox.allow(steps: Sandbox.databaseSteps)
+    // After an error the whole query runs, and reports it at its place in the user's text.
+    guard let (own, whole) = standing[sql],
+      let narrow = try? own.narrowedSQL(wholeWork: whole.work),
+      var result = try? query(narrow, limit: limit, seed: seed)
+    else { return try query(sql, limit: limit, seed: seed) }
+    result.tables = whole.tables
+    return result
+  }
+
   /// Nil after DDL, and if the query fails there.
   private func initialResult(of sql: String, limit: Int) -> QueryResult? {
     database === run.rows.database ? try? database.initialResult(of: sql, limit: limit) : nil

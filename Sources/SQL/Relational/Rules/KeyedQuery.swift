@@ -98,7 +98,12 @@ final class KeyedQuery: StandingQuery {
     }
   }
 
-  func rows(limit: Int, wholeWork: Int) throws -> (rows: [[String]], work: Int)? {
+  func narrowedSQL(wholeWork: Int) throws -> String? {
+    try findOpenKeys(wholeWork: wholeWork) ? plan.answer(for: keys.map(\.open)) : nil
+  }
+
+  /// Returns false if the keys that have rows are unknown, or too many.
+  private func findOpenKeys(wholeWork: Int) throws -> Bool {
     work = 0
     for index in parts.indices {
       if try !keys[index].isUnknown && !update(index, until: work + 2 * wholeWork) {
@@ -108,7 +113,11 @@ final class KeyedQuery: StandingQuery {
         keys[index] = Keys()
       }
     }
-    guard keys.allSatisfy({ !$0.isUnknown && $0.open.count <= Self.mostKeys }) else { return nil }
+    return keys.allSatisfy { !$0.isUnknown && $0.open.count <= Self.mostKeys }
+  }
+
+  func rows(limit: Int, wholeWork: Int) throws -> (rows: [[String]], work: Int)? {
+    guard try findOpenKeys(wholeWork: wholeWork) else { return nil }
     if parts[0].isDivisible {
       var rows: [[String]] = []
       for key in keys[0].open.sorted(by: { $0.lexicographicallyPrecedes($1) })

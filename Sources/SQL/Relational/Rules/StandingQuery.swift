@@ -21,6 +21,12 @@ protocol StandingQuery: AnyObject {
   ///
   /// - Parameter wholeWork: The cost of the whole query.
   func rows(limit: Int, wholeWork: Int) throws -> (rows: [[String]], work: Int)?
+  /// Returns a query that has the same rows in this state, and reads only what they depend on. Nil if there is none.
+  func narrowedSQL(wholeWork: Int) throws -> String?
+}
+
+extension StandingQuery {
+  func narrowedSQL(wholeWork: Int) throws -> String? { nil }
 }
 
 /// A standing query's knowledge of some rows.

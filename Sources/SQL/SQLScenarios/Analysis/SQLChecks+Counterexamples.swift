@@ -9,12 +9,6 @@ import ScenarioFile
 import Simulation
 
 extension SQLChecks {
-  /// Each region's states between its transactions. Empty in a trial, which shows no examples.
-  var regionStates: [(view: RowHistory.View, positions: [Int])] {
-    guard explainsRules, let history else { return [] }
-    return history.regions.map(history.view(of:)).map { ($0, $0.transactionEnds) }
-  }
-
   /// The states within the step that began a violation. Only one of its transactions is the cause.
   func states(within onset: RuleCourse.Onset) -> [(view: RowHistory.View, positions: [Int])] {
     guard explainsRules else { return [] }
@@ -31,13 +25,16 @@ extension SQLChecks {
   ) throws -> (at: Instant, anomaly: (_ conclusion: String) -> Anomaly)? {
     var search = FirstFailure(watch, in: views)
     if invariant.when != .atEnd { try search.scan(budget: cost.budget) }
-    try search.sample(cost: cost.each)
+    // A sample moves the tables to the end of the run, so it waits if only a relapse needs it.
+    let hasFoundFirst: Bool = search.first != nil && search.isCertain
+    if !hasFoundFirst { try search.sample(cost: cost.each) }
     if invariant.when == .atEnd { search.ignoreHealedFailures() }
     guard let failure = search.first else { return nil }
-    let result = try watch.tables(in: failure.state, of: failure.view).query(
-      invariant.sql, limit: invariant.rowLimit, seed: recording.seed)
+    let result = try watch.tables(in: failure.state, of: failure.view).explainedResult(
+      ofRule: invariant.sql, limit: invariant.rowLimit, seed: recording.seed)
     let causes = try FailureCauses(
       failure, watch, reading: (result.keys, result.tables, invariant.sql), self)
+    if hasFoundFirst { try search.sample(cost: cost.each) }
     let verb: String =
       invariant.when == .atEnd
       ? "failed for good" : search.isCertain ? "first failed" : "stopped holding"

@@ -26,6 +26,11 @@ final class SQLChecks {
   private(set) lazy var history: RowHistory? = RowHistory(recording, of: scenario)
   private(set) lazy var clientViews: (views: [RowHistory.View], gap: String?) =
     history?.clientViews ?? ([], "the earlier states of real servers are not recorded")
+  /// Each region's states between its transactions. Empty in a trial, which shows no examples.
+  private(set) lazy var regionStates: [(view: RowHistory.View, positions: [Int])] = {
+    guard explainsRules, let history else { return [] }
+    return history.regions.map(history.view(of:)).map { ($0, $0.transactionEnds) }
+  }()
   var checksEveryState: Bool { scenario.stateBudget != 0 && recording.simulation != nil }
   /// The time at which the last violation must have ended.
   var end: Instant {

@@ -44,7 +44,7 @@ extension ConflictSearch {
       let own: Scenario = try scenario.changed(by: pairs[index].overrides)
       var traced: Scenario = own
       traced.keepsStatements = true
-      let run: Run = try Runner.run(traced, seed: own.seed, .forSearching).run
+      let run: Run = try Runner.run(traced, seed: own.seed, .forTrials).run
       let requests: [SentRequest] = (run.sql as? any CallFindings)?.sentRequests ?? []
       pairs[index].calls = requests.map {
         Call(
