@@ -101,7 +101,7 @@ import Testing
       expect: {no-lost-writes: violated}
       """
     let original = try Scenario.load(Array(text.utf8), file: "test.yaml")[0]
-    let circumstances = try Circumstances(
+    var circumstances = try Circumstances(
       of: Signature(check: "no-lost-writes", anomaly: "lost-write"),
       in: try Runner.run(original, seed: 1, .forSearching).run, original)
     let changed = try original.changed(by: [change])

@@ -91,6 +91,37 @@ import Testing
     #expect(check?.verdict.validity == .holds, "\(document)")
   }
 
+  /// A merge loses deliveries. Without any delivery, 21 sales would break the rule under every design.
+  @Test(.slow) func aLongScriptGetsNoBugOfItsOwn() throws {
+    let scenario: Scenario = try loadFirst(
+      """
+      regions: [a, b]
+      network: {latency: 40ms}
+      duration: 4s
+      strategy: {kind: crdt}
+      faults: [{at: 0s, for: 4s, isolate: a}]
+      workload:
+        kind: sql
+        rate: 80/s
+        schema: |
+          CREATE TABLE sold (id text PRIMARY KEY);
+          CREATE TABLE stock (id integer PRIMARY KEY, units integer);
+        data: INSERT INTO stock VALUES (1, 0)
+        transactions:
+          - {name: sell, weight: 4, params: {id: uuid}, sql: INSERT INTO sold VALUES (:id)}
+          - {name: deliver, weight: 5, sql: UPDATE stock SET units = units + 1}
+      invariants:
+        - {name: in stock, when: at-end, sql: SELECT units FROM stock WHERE units + 20 < (SELECT count(*) FROM sold)}
+      """)
+    var shrinker: Shrinker = try #require(
+      try Shrinker(scenario, seed: 1, check: "in stock", threads: 1))
+    shrinker.shrink(runs: 300)
+    let small: Scenario = try loadFirst(shrinker.best.document)
+    let serial: Scenario = try small.changed(by: ["strategy={kind: raft}", "expect=null"])
+    #expect(try Runner.run(serial, seed: small.seed).run.validity(of: "in stock") == "holds")
+    #expect(2 * shrinker.best.size.operations < shrinker.first.size.operations)
+  }
+
   private func cards(_ rule: String, _ script: String) throws -> Scenario {
     try loadFirst(
       """

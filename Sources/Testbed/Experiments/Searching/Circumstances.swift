@@ -17,8 +17,10 @@ struct Circumstances: Sendable {
   private let served: Bool
   private let healed: Bool
   private let wasUnmetAtStart: Bool
-  /// The forms of the scenario, with and without its faults, in which a serial design does not break the rule.
-  private let safeWhenSerial: [Derivation]
+  /// Nil unless the anomaly is that of a SQL rule.
+  private let original: (scenario: Scenario, seed: UInt64)?
+  /// Whether the original breaks its rule under a serial design, in the forms for which that is known.
+  private var originalBreaks: [Derivation: Bool] = [:]
 
   init(of signature: Signature, in run: Run, _ scenario: Scenario) throws {
     check = signature.check
@@ -30,9 +32,7 @@ struct Circumstances: Sendable {
     healed = found?.verdict.reading?.course == .healed
     wasUnmetAtStart = found?.verdict.reading?.course == .unmetAtStart
     let isSQLRule: Bool = scenario.tableWorkload != nil && found?.isRule == true
-    safeWhenSerial = try (isSQLRule ? [Derivation.otherFaults, .unpredicted] : []).filter {
-      try !Self.breaksWhenSerial(signature.check, in: scenario, as: $0, seed: run.seed)
-    }
+    original = isSQLRule ? (scenario, run.seed) : nil
   }
 
   /// Returns whether a run that shows the anomaly meets the conditions too, apart from `hasOwnBug`.
@@ -47,10 +47,19 @@ struct Circumstances: Sendable {
   }
 
   /// Whether a smaller scenario has a bug of its own, which needs no concurrency.
-  func hasOwnBug(_ scenario: Scenario, seed: UInt64) throws -> Bool {
-    try safeWhenSerial.prefix(scenario.faults.isEmpty ? 1 : 2).contains {
-      try Self.breaksWhenSerial(check, in: scenario, as: $0, seed: seed)
+  mutating func hasOwnBug(_ scenario: Scenario, seed: UInt64) throws -> Bool {
+    guard let original else { return false }
+    // The two forms are a scenario without its faults and with them.
+    for form in [Derivation.otherFaults, .unpredicted] where originalBreaks[form] != true {
+      guard try Self.breaksWhenSerial(check, in: scenario, as: form, seed: seed) else {
+        if scenario.faults.isEmpty { break } else { continue }
+      }
+      originalBreaks[form] =
+        try originalBreaks[form]
+        ?? Self.breaksWhenSerial(check, in: original.scenario, as: form, seed: original.seed)
+      if originalBreaks[form] == false { return true }
     }
+    return false
   }
 
   /// Whether a rule also breaks if all transactions run in one order. Returns false if the scenario needs its own strategy.

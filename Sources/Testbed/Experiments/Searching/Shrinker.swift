@@ -81,7 +81,9 @@ package struct Shrinker {
   private var kept: [String] {
     (simplifiesStrategy ? [] : ["strategy"]) + (keepsWorkload ? ["workload"] : [])
   }
-  private let circumstances: Circumstances
+  private var circumstances: Circumstances
+  /// Whether each candidate is tested for a bug of its own. That repeats its run, so it waits until the runs are small.
+  private var testsOwnBugs: Bool = false
   private let threads: Int
   private var options = RunOptions.forSearching
   private var tried: Set<String> = []
@@ -160,6 +162,7 @@ package struct Shrinker {
     mostRuns = most - max(most / 10, min(most / 3, 50))
     defer {
       mostRuns = most
+      beginTestingOwnBugs()
       if !isInterrupted() { roundTimes(isInterrupted) }
       if !isInterrupted() { spellOutStatements() }
       expectResults()
@@ -167,6 +170,8 @@ package struct Shrinker {
     while !isSmallest {
       let size = best.size
       for pass in ShrinkPass.order {
+        // Other settings often give a scenario a bug of its own.
+        if pass == .settings { beginTestingOwnBugs() }
         var rest = pass.candidates(best, keeping: kept)[...]
         while let candidate = rest.popFirst() {
           guard runs < mostRuns, !isInterrupted() else { return }
@@ -175,6 +180,7 @@ package struct Shrinker {
             candidate(), seeds: pass.isWorthAllSeeds(best) ? Shrinker.mostSeeds : seeds)
           {
             best = small
+            if small.size.operations <= ShrinkPass.few { beginTestingOwnBugs() }
             // What has failed a moment ago mostly fails again: it waits for the next round.
             let done = pass.startsOver ? 0 : rest.startIndex - 1
             rest = pass.candidates(best, keeping: kept).dropFirst(done)
@@ -187,6 +193,23 @@ package struct Shrinker {
       isSmallest = seeds >= Shrinker.mostSeeds
       seeds *= 4
       tried = []
+    }
+  }
+
+  /// Tests the smallest scenario so far, and starts again if one of the untested changes has given it a bug of its own.
+  private mutating func beginTestingOwnBugs() {
+    guard !testsOwnBugs else { return }
+    testsOwnBugs = true
+    guard hasOwnBug(best) else { return }
+    (best, tried) = (first, [])
+    prepare()
+  }
+
+  /// A scenario whose test fails counts as having one.
+  private mutating func hasOwnBug(_ small: Small) -> Bool {
+    do { return try circumstances.hasOwnBug(small.scenario, seed: small.seed) } catch {
+      failure = failure ?? error.reasonOfFailure
+      return true
     }
   }
 
@@ -288,30 +311,26 @@ package struct Shrinker {
     // An explanation names the operations worth retaining. In a short script, trying each operation costs less than explaining.
     var options: RunOptions = options
     options.explainsRules = best.size.operations > ShrinkPass.few
-    var (found, hasOwnBug): (Small?, Bool) = (nil, false)
+    var found: Small?
     Sweep(seeds.prefix(mostRuns - runs).map { Job(scenario: scenario, seed: $0) }, options).run(
-      threads: threads, isInterrupted: { found != nil || hasOwnBug },
-      keeping: { result -> Result<(small: Small, hasOwnBug: Bool)?, any Error> in
+      threads: threads, isInterrupted: { found != nil },
+      keeping: { result -> Result<Small?, any Error> in
         let isAsExpected = result.run.verdict == .holds
         guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else {
           return .success(nil)
         }
         let small = Small(result, of: scenario, showing: signature, isAsExpected: isAsExpected)
         guard limit.map({ small.size < $0 }) ?? true else { return .success(nil) }
-        return Result {
-          guard try circumstances.hold(in: result.run, scenario) else { return nil }
-          return (small, try circumstances.hasOwnBug(scenario, seed: small.seed))
-        }
+        return Result { try circumstances.hold(in: result.run, scenario) ? small : nil }
       },
       each: { _, result in
         runs += 1
         switch result.flatMap({ $0 }) {
-        case .success(let shown):
-          hasOwnBug = shown?.hasOwnBug == true
-          found = hasOwnBug ? nil : shown?.small
+        case .success(let shown): found = shown
         case .failure(let error): failure = failure ?? error.reasonOfFailure
         }
       })
+    guard let found, !testsOwnBugs || !hasOwnBug(found) else { return nil }
     return found
   }
 }
