@@ -4,19 +4,23 @@
 import Histories
 import Simulation
 import Support
+import Synchronization
 import Workloads
 
 extension UserDatabase {
   /// The texts in the initial rows of columns with names such as `password`.
   package var credentials: KnownCredentials {
-    knownCredentials.value(for: []) {
+    knownCredentials.withLock { known in
+      if let known { return known }
       var texts: [String] = []
       for (table, rows) in zip(tables, rows) {
         for column in table.columns.indices where Credentials.isSecret(table.columns[column].name) {
           for row in rows { if case .text(let text) = row[column] { texts.append(text) } }
         }
       }
-      return KnownCredentials(texts)
+      let found: KnownCredentials = KnownCredentials(texts)
+      known = found
+      return found
     }
   }
 }

@@ -68,7 +68,7 @@ package final class UserDatabase: Sendable {
   let standingStarts: Memo<StandingStart?> = Memo()
   let keyedPlans: Memo<KeyedQuery.Plan?> = Memo()
   let queryParts: Memo<QueryParts?> = Memo()
-  let knownCredentials: Memo<KnownCredentials> = Memo()
+  let knownCredentials: Mutex<KnownCredentials?> = Mutex(nil)
   /// The queries of rules in PostgreSQL's dialect.
   let preparedQueries: Memo<PreparedQuery> = Memo()
   /// The same database with rows in fewer tables.
@@ -386,12 +386,15 @@ package final class UserDatabase: Sendable {
     let sandbox = Sandbox(model)
     let connection = try sandbox.open(triggers: false, foreignKeys: false, checks: checks)
     try connection.execute("BEGIN")
-    for object in isForRegions ? objects.map(\.withPureDates) : objects {
-      let table = object.kind == "table" && isForRegions ? tables.table(named: object.name) : nil
+    func create(_ object: Object) throws {
+      let own: Object = isForRegions ? object.withPureDates : object
+      let table = own.kind == "table" && isForRegions ? tables.table(named: own.name) : nil
       try connection.execute(
-        table.map { try object.regionSQL(tables[$0], interleavesKeys: interleavesKeys) }
-          ?? object.storedSQL)
+        table.map { try own.regionSQL(tables[$0], interleavesKeys: interleavesKeys) }
+          ?? own.storedSQL)
     }
+    // SQLite builds an index faster from all of its rows than row by row.
+    try objects.filter { $0.kind != "index" }.forEach(create)
     for table in tables where table.isAutoincrement && !interleavesKeys {
       guard let counter = sequences[InterleavedKeys.sequence(of: table)] else { continue }
       try connection.setCounter(of: table.name, to: .integer(counter))
@@ -404,6 +407,7 @@ package final class UserDatabase: Sendable {
         try insert.execute(connection)
       }
     }
+    try objects.filter { $0.kind == "index" }.forEach(create)
     try connection.execute("COMMIT")
     return try body(connection)
   }

@@ -86,11 +86,8 @@ final class SQLiteEngine: RegionEngine {
       execution.sequences = sequences.draws.advanced
     } catch {
       request?.fail(with: error)
-      execution.failure = reason(error, in: transaction)
-      execution.failureKind = Self.kind(of: error)
-      execution.isDeclined =
-        (error as? Rollback)?.isDeclined ?? (error as? SQLFailure)?.isDeclined
-        ?? Self.declining.contains((error as? SQLiteError)?.code ?? 0)
+      (execution.failure, execution.failureKind, execution.isDeclined) = failure(
+        error, in: transaction)
       cache.sandbox.allow(steps: Sandbox.transactionSteps)
       front.rollBack()
       cache.discardEdits()
@@ -100,22 +97,24 @@ final class SQLiteEngine: RegionEngine {
     return execution
   }
 
-  private static func kind(of error: any Error) -> SQLFailureKind {
+  private func failure(_ error: any Error, in transaction: SQLTransaction)
+    -> (reason: String, kind: SQLFailureKind, isDeclined: Bool)
+  {
     switch error {
-    case let rollback as Rollback: rollback.kind
-    case let failure as SQLFailure: SQLFailureKind(failure)
-    case let error as SQLiteError: SQLFailureKind(error)
-    default: .other
+    case let rollback as Rollback: return (rollback.reason, rollback.kind, rollback.isDeclined)
+    case let error as SQLiteError:
+      let isDeclined: Bool = Self.declining.contains(error.code)
+      return (reason(error, in: transaction), SQLFailureKind(error), isDeclined)
+    case let failure as SQLFailure:
+      if failure.kind == .unsupported {
+        run.exceededLimit = "\(transaction.name): \(failure.message)"
+      }
+      return (failure.message, SQLFailureKind(failure), failure.isDeclined)
+    default: return ("\(error)", .other, false)
     }
   }
 
-  private func reason(_ error: any Error, in transaction: SQLTransaction) -> String {
-    guard let error = error as? SQLiteError else {
-      if let failure = error as? SQLFailure, failure.kind == .unsupported {
-        run.exceededLimit = "\(transaction.name): \(failure.message)"
-      }
-      return (error as? Rollback)?.reason ?? (error as? SQLFailure)?.message ?? "\(error)"
-    }
+  private func reason(_ error: SQLiteError, in transaction: SQLTransaction) -> String {
     guard var limit = cache.sandbox.exceededLimit(error) else { return error.message }
     if cache.edits.count > RowCache.mostEdits {
       limit = "the SQL changes more than \(grouped(RowCache.mostEdits)) rows"

@@ -5,6 +5,7 @@
 // checking the rule again. A rival on the same row cannot be taken back, so it is the latest one.
 // `MergedRowCauses` finds a rival that wrote another column of the row.
 
+import Analysis
 import Histories
 import Recordings
 import Relational
@@ -223,7 +224,7 @@ struct FailureCauses {
     var stored: [Region.ID: Set<Int64>] = [:]
     let origin: Region.ID? = evidence.record.trace(of: call).map { Region.ID($0.region) }
     for change in journal {
-      guard let writer = RowImage(packed: change.value)?.writer else { continue }
+      guard let writer = RowImage.writer(ofPacked: change.value) else { continue }
       if writer == call {
         let region: Region.ID = origin ?? change.region
         return stored[region, default: []].union(

@@ -140,8 +140,10 @@ struct RecordedFindings: SQLFindings {
           rows.contains { $0 < changesRows.count && changesRows[$0] } ? 1 : 0
       case .info: counts[place].unknown += 1
       case .fail:
-        let refusal = refusals[IntegerKey(row)]?.map {
-          $0 == .aborted ? "aborted by a conflict" : "region \($0.rawValue)"
+        var refusal: String? {
+          refusals[IntegerKey(row)]?.map {
+            $0 == .aborted ? "aborted by a conflict" : "region \($0.rawValue)"
+          }
         }
         let execution: Execution? = record.execution(of: row)
         let isOwn: Bool =

@@ -7,14 +7,15 @@ import SQLSyntax
 import ScenarioFile
 import Simulation
 import Support
+import Synchronization
 
 /// The rows of one run, as text.
-struct ShownRows: Sendable {
+final class ShownRows: Sendable {
   private let rows: RowDirectory
   private let transactions: [SQLTransaction]
   private let rules: [Invariant]
-  /// The cache of `names`. It is filled on demand, because most runs of a search show no row.
-  private let knownNames: Memo<Set<String>> = Memo()
+  /// The cache of `usedColumns`. It is filled on demand, because most runs of a search show no row.
+  private let known: Mutex<(names: Set<String>?, columns: [[Int]: [Bool]])> = Mutex((nil, [:]))
 
   init(_ record: SQLRecord, rules: [Invariant]) {
     rows = record.rows
@@ -24,11 +25,26 @@ struct ShownRows: Sendable {
 
   /// The names in the transactions and the rules, in lower case.
   private var names: Set<String> {
-    knownNames.value(for: []) {
-      let statements: [Lexeme] = transactions.flatMap(\.syntax).flatMap(\.text.tokens)
-      let queries: [Lexeme] = rules.flatMap { Lexeme.all(in: $0.sql, dialect: .sqlite) }
-      let named: [Lexeme] = (statements + queries).filter { $0.isName || $0.kind == .parameter }
-      return Set(named.map { $0.text.lowercased() })
+    let statements: [Lexeme] = transactions.flatMap(\.syntax).flatMap(\.text.tokens)
+    let queries: [Lexeme] = rules.flatMap { Lexeme.all(in: $0.sql, dialect: .sqlite) }
+    let named: [Lexeme] = (statements + queries).filter { $0.isName || $0.kind == .parameter }
+    return Set(named.map { $0.text.lowercased() })
+  }
+
+  /// Returns for each column of a row whether a statement, a rule or a constraint uses it.
+  private func usedColumns(of row: RowImage, in table: SQLTable) -> [Bool] {
+    known.withLock { known in
+      let layout: [Int] = [row.table, Int(row.layout)]
+      if let used = known.columns[layout] { return used }
+      let names: Set<String> = known.names ?? self.names
+      let constrained: [Int] =
+        table.key + table.uniques.flatMap(\.columns) + table.foreignKeys.flatMap(\.columns)
+      let used: [Bool] = table.columns.map(\.name).enumerated().map { column, name in
+        constrained.contains(column) || names.contains(name.lowercased())
+          || table.checks.contains { $0.contains(name) }
+      }
+      (known.names, known.columns[layout]) = (names, used)
+      return used
     }
   }
 
@@ -40,20 +56,14 @@ struct ShownRows: Sendable {
     guard let key = rows.key(of: first.values, in: first.table, layout: table),
       case let initial = rows.initial[Int(key)], initial.exists
     else { return Array(table.columns.indices) }
-    let constrained: [Int] =
-      table.key + table.uniques.flatMap(\.columns) + table.foreignKeys.flatMap(\.columns)
-    let names: Set<String> = names
-    let initialNames: [String] = rows.versions.table(of: initial).columns.map(\.name)
+    let isUsed: [Bool] = usedColumns(of: first, in: table)
     return table.columns.indices.filter { column in
-      let name: String = table.columns[column].name
-      guard !constrained.contains(column), !names.contains(name.lowercased()),
-        let old = initialNames.firstIndex(of: name)
+      guard !isUsed[column], case let name = table.columns[column].name,
+        let old = rows.versions.table(of: initial).columns.firstIndex(where: { $0.name == name })
       else { return true }
-      let isInCheck: Bool = table.checks.contains { $0.contains(name) }
-      let hasChanged: Bool = existing.contains {
+      return existing.contains {
         $0.layout == first.layout && $0.values[column] != initial.values[old]
       }
-      return isInCheck || hasChanged
     }
   }
 

@@ -126,12 +126,12 @@ struct RowVersions {
     while byContent.count <= change.content { byContent.append(Self.none) }
     let place = change.row * regions + change.region.index
     let old = held[place]
-    let image = byWriter == nil ? nil : RowImage(packed: change.value)
+    let writer: Int64? = byWriter == nil ? nil : RowImage.writer(ofPacked: change.value)
     var new =
-      image.map { byWriter?[Self.name(change.row, $0.writer)] ?? Self.none }
+      writer.map { byWriter?[Self.name(change.row, $0)] ?? Self.none }
       ?? sent(change, over: old)
     if new == Self.none, change.kind == .put || isRemove(change) {
-      new = create(change, at: position, image)
+      new = create(change, at: position, writer == nil ? nil : RowImage(packed: change.value))
       if let last = lastOwn?.updateValue(new, forKey: IntegerKey(place)),
         versions[Int(last)].holders & change.region.bit != 0
       {
@@ -289,5 +289,14 @@ extension Recording {
       $0.region == region && $0.window.upperBound == load.upperBound
     }
     return untilEnd.map(\.window.lowerBound).min() ?? .never
+  }
+}
+
+extension RowImage {
+  /// Returns the writer of a packed row, without reading its values. Returns nil for any other value.
+  package static func writer(ofPacked row: Datum) -> Int64? {
+    var writer: Int64?
+    row.unpack { _, own, _ in writer = own }
+    return writer
   }
 }
