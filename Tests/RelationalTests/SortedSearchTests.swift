@@ -17,7 +17,7 @@ import Testing
     "SELECT id FROM jobs WHERE state = 'ready' AND n <> 9 ORDER BY n# DESC NULLS LAST LIMIT 2 OFFSET 3",
     "SELECT id FROM jobs WHERE state = ANY ('{ready,late}') AND id > :job ORDER BY n# LIMIT 4",
     "SELECT id FROM jobs WHERE done IS NULL ORDER BY id# DESC LIMIT 2",
-    "SELECT jobs.id FROM jobs JOIN owners o ON o.id = owner WHERE o.name = 'b' ORDER BY n# LIMIT 5",
+    "SELECT jobs.id FROM jobs JOIN owners o ON o.id = owner WHERE o.name <> 'a' ORDER BY n# LIMIT 5",
     "SELECT max(id#) AS id FROM jobs WHERE state = 'ready'",
     "SELECT min(n#) AS id FROM jobs WHERE id % 100 = :job % 100",
   ]

@@ -173,12 +173,15 @@ final class RegionStorage: SQLStorage {
     if values.count == 1, let key = key(of: table, integer: values[0]) { return key }
     while last.count <= table { last.append(nil) }
     if last[table]?.values == values { return last[table]?.key }
-    let key = find(in: table, values)
+    let key: Key? = storedKey(values, in: table).map {
+      run.rows.key(of: RowIdentity(table, key: $0))
+    }
     last[table] = (values, key)
     return key
   }
 
-  private func find(in table: Int, _ values: [SQLValue]) -> Key? {
+  /// Returns nil if no row can have the key.
+  private func storedKey(_ values: [SQLValue], in table: Int) -> [Datum]? {
     let model = schema.tables[table]
     let columns: [Int] = model.key
     var data: [Datum] = []
@@ -192,7 +195,7 @@ final class RegionStorage: SQLStorage {
         return nil
       }
     }
-    return run.rows.key(of: RowIdentity(table, key: data))
+    return data
   }
 
   /// Returns the values of a stored row. A version that was read lately is not parsed again.
@@ -260,8 +263,10 @@ final class RegionStorage: SQLStorage {
     guard case (var identity, let data)? = bindings(of: lookup, values, in: model) else { return }
     if searches != nil { note(lookup, data, in: table) }
     if let order = lookup.order, let sorted = orderedRows(in: order, at: .max) {
-      return try sorted.eachKey(matching: values) {
-        try eachRow(of: table, matching: model.uniques[0].lookup, $0, columns: wanted, body)
+      return try sorted.eachKey(matching: values) { key in
+        guard let key = storedKey(key, in: table) else { return }
+        let stored: [Datum] = cache.committedValues(withKey: key, in: table)
+        try body(self.values(of: stored, in: model, columns: wanted))
       }
     }
     if let found = indexedRows(of: table, matching: lookup, data) {

@@ -203,7 +203,8 @@ package final class FinalTables {
       let narrow = try? own.narrowedSQL(wholeWork: whole.work),
       var result = try? query(narrow, limit: limit, seed: seed)
     else { return try query(sql, limit: limit, seed: seed) }
-    result.tables = whole.tables
+    // SQLite names a column after its text, and the list of keys changes how a table is read.
+    (result.columns, result.tables) = (whole.columns, whole.tables)
     return result
   }
 
