@@ -30,6 +30,8 @@ package final class OrderedRows {
   package let order: RowOrder
   /// By the values of the lookup's terms.
   var searches: [[SQLValue]: Search] = [:]
+  /// Whether the query's own plan has ever read many rows.
+  var hasRunLong: Bool = false
   /// False once a row had no place in the order, such as one with an opaque sort key.
   private(set) var isComplete: Bool = true
   private let frame: Frame

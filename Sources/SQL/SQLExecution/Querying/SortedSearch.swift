@@ -58,17 +58,19 @@ final class SortedSearch: Sendable {
     guard let rows = session.storage?.orderedRows(in: order, at: frame.snapshot.version) else {
       return try query(nil)
     }
+    // A statement that continues after a wait must take the same steps. Even its key can come from a query.
+    func remembering(_ decide: () -> Bool) -> Bool {
+      session.concurrency.map { $0.rememberingCount { decide() ? 1 : 0 } == 1 } ?? decide()
+    }
     // The search for conflicts compares the logs of calls, so it must not change between the plans.
     let hasLog: Bool = session.log != nil
-    let known: KeyedSearch? =
-      try hasLog || !rows.searches.isEmpty ? search(in: rows, addsLongOne: hasLog, frame) : nil
-    func choosePlan() -> Int {
-      guard let search = known?.search, rows.isComplete else { return 0 }
-      return hasLog || search.mayReadEntries() ? 1 : 0
-    }
-    // A statement that continues after a wait must keep its plan.
+    let mayBeLong: Bool = hasLog || remembering { rows.hasRunLong }
+    let known: KeyedSearch? = try mayBeLong ? longSearch(in: rows, frame) : nil
     let readsEntries: Bool =
-      (session.concurrency?.rememberingCount(choosePlan) ?? choosePlan()) == 1
+      mayBeLong
+      && remembering {
+        rows.isComplete && known.map { hasLog || $0.search.mayReadEntries() } == true
+      }
     let (earlierSteps, earlierWork): (Int, ExecutedWork) = (session.stepsLeft, session.work)
     if readsEntries, let (key, search) = known {
       if search.entries == nil { try rows.sort(search, matching: key, in: session) }
@@ -80,26 +82,19 @@ final class SortedSearch: Sendable {
     }
     try query(nil)
     let steps: Int = earlierSteps - session.stepsLeft
-    let mayBeLong: Bool = !hasLog && steps >= TableScan.leastRowsOfLongSearch
-    guard
-      let (_, search) = try known ?? (mayBeLong ? search(in: rows, addsLongOne: true, frame) : nil)
-    else { return }
+    if steps >= TableScan.leastRowsOfLongSearch { rows.hasRunLong = true }
+    guard let search = known?.search else { return }
     if search.ownSteps == 0 { search.credit += steps }
     (search.ownSteps, search.work) = (max(1, steps), session.work.reading(since: earlierWork))
   }
 
-  /// Returns the search for the frame's values.
-  ///
-  /// - Parameter addsLongOne: Whether a new search is added if it has many rows. It starts with a debt for sorting them.
-  private func search(in rows: OrderedRows, addsLongOne: Bool, _ frame: Frame) throws
-    -> KeyedSearch?
-  {
+  /// Returns the search for the frame's values, or nil if it has few rows. A new one starts with a debt for sorting them.
+  private func longSearch(in rows: OrderedRows, _ frame: Frame) throws -> KeyedSearch? {
     var values: [SQLValue]?
     try sorted.table.eachKey(frame) { values = $0 }
     guard let key = values else { return nil }
     if let known = rows.searches[key] { return (key, known) }
-    guard addsLongOne,
-      let count = frame.session.storage?.rowCount(of: order.table, matching: order.lookup, key),
+    guard let count = frame.session.storage?.rowCount(of: order.table, matching: order.lookup, key),
       count >= TableScan.leastRowsOfLongSearch
     else { return nil }
     let search: OrderedRows.Search = OrderedRows.Search()
