@@ -53,7 +53,7 @@ extension OpenTransaction: SQLConcurrency {
     }
   }
 
-  /// Whether its commit fails if another one has changed what a search of a version has examined.
+  /// Whether the commit must check that no other transaction has changed what a search has examined.
   func validatesSearches(at version: Int) -> Bool {
     control == .optimistic && level == .serializable && version != .max
   }

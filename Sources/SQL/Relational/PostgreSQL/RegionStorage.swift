@@ -264,7 +264,9 @@ final class RegionStorage: SQLStorage {
     if searches != nil { note(lookup, data, in: table) }
     if let order = lookup.order, let sorted = orderedRows(in: order, at: .max) {
       return try sorted.eachKey(matching: values) { key in
-        guard let key = storedKey(key, in: table) else { return }
+        guard let key = storedKey(key, in: table) else {
+          preconditionFailure("the key of a committed row can be stored")
+        }
         let stored: [Datum] = cache.committedValues(withKey: key, in: table)
         try body(self.values(of: stored, in: model, columns: wanted))
       }

@@ -256,7 +256,9 @@ extension Binder {
 }
 
 extension Syntax.Expression {
-  /// Whether it has no call, parameter or subquery. A name can also be a variable, so it must have as many names as columns.
+  /// Whether it has no call, parameter, variable or subquery.
+  ///
+  /// - Parameter count: The columns that the binder has found in it. Any further name is a variable.
   fileprivate func usesOnlyConstants(andColumns count: Int) -> Bool {
     var names: Int = 0
     for node in nodes {

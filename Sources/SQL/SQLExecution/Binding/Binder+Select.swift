@@ -111,7 +111,7 @@ extension Binder {
         ["min", "max"].contains($0.overload.builtin.name)
           && hasIndex(orderedBy: $0.arguments.first?.column, after: fixed)
       }
-    // With a list of values, only the caller knows at which row the simulated server would stop.
+    // `EXISTS` on a list of values keeps its own plan, because its caller corrects the simulated work afterwards.
     let isLimited: Bool =
       query.limit != nil || most < .max && scan.root?.firstTable?.hasOneKey == true
     let firstRows: [(BoundExpression, SortOrder)]? =

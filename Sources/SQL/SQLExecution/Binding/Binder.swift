@@ -59,7 +59,7 @@ final class Binder {
   var targetSlots: Set<Int> = []
   /// For the slot of each table.
   private(set) var usedColumns: [Int: UsedColumns] = [:]
-  /// For the slot of each table whose `WHERE` has such conditions.
+  /// By slot, the conditions of `WHERE` that depend only on that table's row.
   var rowFilters: [Int: RowFilter] = [:]
   /// The slots of the functions in `FROM` that return one value. Their alias stands for that value, and not for a row.
   var scalarSlots: Set<Int> = []

@@ -16,8 +16,8 @@ package final class OrderedRows {
     var ownSteps: Int = 0
     var work: ExecutedWork = ExecutedWork()
 
-    /// Returns whether the entries may be read. Otherwise the own plan must run, which earns its steps as credit.
-    func mayReadEntries() -> Bool {
+    /// Chooses the plan of one call, and returns true for the entries. Choosing the query's own plan adds its steps to the credit.
+    func choosesEntries() -> Bool {
       guard credit <= 0 else { return true }
       credit += ownSteps
       return false

@@ -1,8 +1,8 @@
 // Lets a query that runs again and again stop at its limit, whatever indexes its schema has. A queue's `WHERE done_at IS NULL ORDER BY
 // priority DESC, id LIMIT 1` then reads one row of its `OrderedRows`, and so does `max(id)`.
 //
-// The query's own plan runs until it has cost as much as sorting the rows. It also runs now and then afterwards, because the simulated
-// server pays for that plan. Both plans find the same rows in the same order.
+// The query's own plan runs until it has cost as much as sorting the rows. It also runs now and then afterwards, and the simulated
+// server pays for each call what that plan cost last. Both plans find the same rows in the same order.
 
 import SQLTypes
 
@@ -58,7 +58,7 @@ final class SortedSearch: Sendable {
     guard let rows = session.storage?.orderedRows(in: order, at: frame.snapshot.version) else {
       return try query(nil)
     }
-    // A statement that continues after a wait must take the same steps. Even its key can come from a query.
+    // A statement that waits for a lock runs again later, and must then make the same choices.
     func remembering(_ decide: () -> Bool) -> Bool {
       session.concurrency.map { $0.rememberingCount { decide() ? 1 : 0 } == 1 } ?? decide()
     }
@@ -69,7 +69,7 @@ final class SortedSearch: Sendable {
     let readsEntries: Bool =
       mayBeLong
       && remembering {
-        rows.isComplete && known.map { hasLog || $0.search.mayReadEntries() } == true
+        rows.isComplete && known.map { hasLog || $0.search.choosesEntries() } == true
       }
     let (earlierSteps, earlierWork): (Int, ExecutedWork) = (session.stepsLeft, session.work)
     if readsEntries, let (key, search) = known {
@@ -132,8 +132,8 @@ final class SortedSearch: Sendable {
 }
 
 extension Scan.Node {
-  /// - Precondition: It has a `firstTable`.
   fileprivate func replacingFirstTable(by table: TableScan) -> Scan.Node {
+    precondition(firstTable != nil, "the outermost loop must read a table")
     guard case .join(let left, let right, let condition, let padding) = self else {
       return .table(table)
     }
