@@ -33,13 +33,13 @@ import Testing
     let layouts: [Layout]
     let focus: Focus
 
-    init(_ yaml: String) throws {
+    init(_ yaml: String, _ memory: ConflictMemory = ConflictMemory()) throws {
       let scenario = try loadFirst(yaml, file: "drawn.yaml")
       let workload = try #require(scenario.tableWorkload as? SQLWorkload)
       let database = try #require(workload.database)
       group = workload.searchedTransactions(in: database)
       rule = SearchedRule(scenario.invariants[0], of: workload, database)
-      runner = try CallRunner(workload, database, scenario, [rule])
+      runner = try CallRunner(workload, database, scenario, [rule], sharing: memory)
       checker = RuleChecker(runner)
       findings = Findings([rule], errorProbe: nil, runner, checker, judge: IdleJudge())
       layouts = DesignLayouts(of: scenario, workload, judge: findings.judge).layouts(
@@ -125,7 +125,7 @@ import Testing
   }
 
   private func compareSearchWithBruteForce(_ yaml: String, calls: Int) throws {
-    let (reduced, whole) = (try Parts(yaml), try Parts(yaml))
+    let (reduced, whole) = (try Parts(yaml), try Parts(yaml, ConflictMemory(mostAnswers: 0)))
     reduced.search(calls: calls)
     for layout in whole.layouts {
       whole.bruteForce(

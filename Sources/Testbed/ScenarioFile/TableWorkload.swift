@@ -67,8 +67,10 @@ package protocol TableWorkload: Workload {
   /// Returns the statements of a schema that define its tables and their behavior, without any rows.
   func definitions(in schema: String) -> String
   /// Walks the reachable states, and gives the judge each trial that could break one of the rules.
-  func searchStates(of scenario: Scenario, for rules: [String], judge: any TrialJudge)
-    -> SearchCoverage
+  func searchStates(
+    of scenario: Scenario, for rules: [String], judge: any TrialJudge,
+    sharing memory: ConflictMemory
+  ) -> SearchCoverage
 }
 
 extension Scenario {

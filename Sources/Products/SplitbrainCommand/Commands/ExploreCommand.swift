@@ -178,10 +178,11 @@ struct ExploreCommand: ParsableCommand {
     else {
       throw ValidationError("the options from --check to --svg do not apply to a SQL workload")
     }
+    let memory: ConflictMemory = ConflictMemory()
     var search: ConflictSearch
     do {
       search = try ConflictSearch(
-        design, for: .expectations, isInterrupted: { Terminal.isInterrupted })
+        design, for: .expectations, sharing: memory, isInterrupted: { Terminal.isInterrupted })
       try search.readCounterexamples()
     } catch {
       Terminal.error("\(scenario): \(design.title): \(error)")
@@ -190,7 +191,7 @@ struct ExploreCommand: ParsableCommand {
     if let worker {
       try worker.report(search, withFix: details)
     } else {
-      try add(search, to: &designs)
+      try add(search, sharing: memory, to: &designs)
     }
     for complaint in search.complaints { Terminal.error(complaint) }
     if !search.complaints.isEmpty { throw Status.ourBug }
@@ -205,9 +206,14 @@ struct ExploreCommand: ParsableCommand {
     if output.format == .json { Terminal.out(json().line + "\n") } else { designs.append(design()) }
   }
 
-  private func add(_ search: ConflictSearch, to designs: inout [SearchedDesign]) throws {
+  private func add(
+    _ search: ConflictSearch, sharing memory: ConflictMemory, to designs: inout [SearchedDesign]
+  ) throws {
+    let counters: CounterAdvice? = try CounterAdvice(after: search, sharing: memory) {
+      Terminal.isInterrupted
+    }
     let report = ConflictReport(
-      search, counters: try CounterAdvice(after: search) { Terminal.isInterrupted }, file: scenario,
+      search, counters: counters, file: scenario,
       words: ReplayLine.flags(overrides.settings, variant: search.scenario.variant))
     let showsAll: Bool = details || output.format == .markdown
     add(

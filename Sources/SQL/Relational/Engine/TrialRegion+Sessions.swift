@@ -17,7 +17,7 @@ package struct SteppedTransaction {
 
   package let call: Call
   /// The connection, which the transactions of one request share.
-  fileprivate let client: Int
+  package let client: Int
   /// The round trips that it has sent, with one that has no answer yet.
   package fileprivate(set) var sentCount: Int = 0
   package fileprivate(set) var progress: Progress = .idle
@@ -79,13 +79,11 @@ extension TrialRegion {
     return sessions
   }
 
-  /// Whether a client sends a call statement by statement.
+  /// Whether a call has several points at which another can run.
   package func canSplit(_ call: Call) -> Bool {
-    guard let sessions = region.sessions else { return false }
-    let all: [SQLTransaction] = engine.run.transactions
-    let isLoneQuery: Bool = call.isReadOnly && all[call.transaction].roundTrips == 1
-    return !isLoneQuery
-      && !sessions.isolation.wholeTransactions.contains(all[call.transaction].name)
+    let isLoneQuery: Bool =
+      call.isReadOnly && engine.run.transactions[call.transaction].roundTrips == 1
+    return region.sessions != nil && !isLoneQuery
   }
 
   /// Whether a call can take a lock that outlasts its transaction.

@@ -25,9 +25,10 @@ import ScenarioFile
 import Simulation
 
 extension SQLWorkload {
-  package func searchStates(of scenario: Scenario, for names: [String], judge: any TrialJudge)
-    -> SearchCoverage
-  {
+  package func searchStates(
+    of scenario: Scenario, for names: [String], judge: any TrialJudge,
+    sharing memory: ConflictMemory
+  ) -> SearchCoverage {
     var coverage: SearchCoverage = SearchCoverage()
     guard let database else { return coverage }
     var rules: [SearchedRule] = scenario.invariants.map { SearchedRule($0, of: self, database) }
@@ -35,7 +36,7 @@ extension SQLWorkload {
       rules += SearchedRule.all(of: constraint, in: database.tables)
     }
     let runner: CallRunner
-    do { runner = try CallRunner(self, database, scenario, rules) } catch {
+    do { runner = try CallRunner(self, database, scenario, rules, sharing: memory) } catch {
       coverage.add(SearchCoverage.Gap(.other, rules: names, "the rows cannot be loaded: \(error)"))
       return coverage
     }

@@ -155,26 +155,30 @@ public struct ConflictSearch: Sendable {
   ///
   /// - Parameters:
   ///   - failures: The only failures that it may inject; nil for any.
+  ///   - memory: Has the work of earlier searches, and gets that of this one. A search by itself needs only a small one.
   ///   - onWork: Is told now and then how much work the search has done.
   package init(
     _ scenario: Scenario, for purpose: Purpose = .rules, under failures: [TrialFailure]? = nil,
+    sharing memory: ConflictMemory = ConflictMemory(mostAnswers: 10_000),
     onWork: @escaping (Int) -> Void = { _ in }, isInterrupted: @escaping () -> Bool = { false }
   ) throws(Refusal) {
     try self.init(
-      once: scenario, for: purpose, under: failures, onWork: onWork, isInterrupted: isInterrupted)
+      once: scenario, for: purpose, under: failures, sharing: memory, onWork: onWork,
+      isInterrupted: isInterrupted)
     while !coverage.findings.isEmpty {
       let wider: Scenario
       do { wider = try self.scenario.widened(by: coverage.findings) } catch {
         throw Refusal(description: error.reasonOfFailure)
       }
       self = try ConflictSearch(
-        once: wider, for: purpose, under: failures, onWork: onWork, isInterrupted: isInterrupted)
+        once: wider, for: purpose, under: failures, sharing: memory, onWork: onWork,
+        isInterrupted: isInterrupted)
     }
   }
 
   private init(
     once scenario: Scenario, for purpose: Purpose, under failures: [TrialFailure]?,
-    onWork: @escaping (Int) -> Void,
+    sharing memory: ConflictMemory, onWork: @escaping (Int) -> Void,
     isInterrupted: @escaping () -> Bool
   ) throws(Refusal) {
     self.scenario = scenario
@@ -239,7 +243,8 @@ public struct ConflictSearch: Sendable {
     }
     script?.search(for: all, judge: judge)
     var coverage: SearchCoverage =
-      script == nil ? workload.searchStates(of: base, for: all, judge: judge) : SearchCoverage()
+      script == nil
+      ? workload.searchStates(of: base, for: all, judge: judge, sharing: memory) : SearchCoverage()
     coverage.goals = all.filter { coverage.goals.contains($0) || judge.goals.contains($0) }
     checks = all.filter { [goals = coverage.goals] in !goals.contains($0) }
     // Calls that only read see the initial rows, in any order. They break no constraint and no isolation model.

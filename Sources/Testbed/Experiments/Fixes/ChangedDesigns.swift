@@ -13,8 +13,8 @@ final class ChangedDesigns {
   private struct Version {
     let scenario: Scenario
     let identity: TestedDesigns.Identity
-    /// The result that another thread has computed in advance, if there is one.
-    var parallelTest: ParallelTest?
+    /// The run that another thread has made in advance, if there is one.
+    var parallelRun: Run?
   }
 
   /// The unchanged design, with the seed of `brokenRun`.
@@ -44,11 +44,9 @@ final class ChangedDesigns {
       if let known = tested[version.identity] { return .success(known) }
       guard tested.budget.allows(changes) else { return .failure(.exhaustion) }
       let run: Run =
-        try version.parallelTest?.run
+        try version.parallelRun
         ?? Self.run(version.scenario, isCancelled: tested.isInterrupted)
-      let design: TestedDesign = tested.add(version.scenario, run, as: version.identity)
-      if let search = version.parallelTest?.search { design.adopt(search) }
-      return .success(design)
+      return .success(tested.add(version.scenario, run, as: version.identity))
     } catch { return .failure(record(error, of: changes)) }
   }
 
@@ -94,14 +92,15 @@ final class ChangedDesigns {
     return try Runner.run(design, seed: design.seed, options).run
   }
 
-  /// Computes the results of some candidates in parallel, unless the first candidate needs no run.
+  /// Runs one of the first candidates on each thread, unless the first candidate needs no run. Searches do not run in advance,
+  /// because they share their work, and most of them would be of plans that the minimizer then reduces.
   ///
-  /// A result is used only when `test(_:)` is called for its changes. Two designs with equal identities can have
+  /// A run is used only when `test(_:)` is called for its changes. Two designs with equal identities can have
   /// different runs, so the fix would otherwise depend on the number of threads.
   func prepareInParallel(_ candidates: @autoclosure () -> [[DesignChange]]) {
     guard tested.threads > 1, tested.budget.allowsParallelWork else { return }
     var pending: [(changes: [DesignChange], scenario: Scenario)] = []
-    for changes in candidates().distinct {
+    for changes in candidates().distinct where pending.count < tested.threads {
       if let scenario = untestedScenario(with: changes) {
         pending.append((changes, scenario))
       } else if pending.isEmpty {
@@ -110,17 +109,17 @@ final class ChangedDesigns {
       }
     }
     guard pending.count > 1 else { return }
-    let results: [ParallelTest?] = ParallelTest.all(
-      of: pending.map(\.scenario), asFixesOf: brokenRun, threads: tested.threads,
-      isInterrupted: tested.isInterrupted)
-    for (candidate, result) in zip(pending, results) {
-      versions[candidate.changes]?.parallelTest = result
+    let (designs, isInterrupted) = (pending.map(\.scenario), tested.isInterrupted)
+    // `test(_:)` repeats a failed run, and records the error then.
+    let runs: [Run?] = Workers.map(designs.count, threads: tested.threads) {
+      try? Self.run(designs[$0], isCancelled: isInterrupted)
     }
+    for (candidate, run) in zip(pending, runs) { versions[candidate.changes]?.parallelRun = run }
   }
 
   private func untestedScenario(with changes: [DesignChange]) -> Scenario? {
     guard !changes.isEmpty, let version = try? version(with: changes) else { return nil }
-    let hasResult: Bool = tested[version.identity] != nil || version.parallelTest != nil
+    let hasResult: Bool = tested[version.identity] != nil || version.parallelRun != nil
     return hasResult || knownConflict(with: changes) != nil ? nil : version.scenario
   }
 

@@ -15,9 +15,12 @@ package struct CounterAdvice: Sendable {
 
   /// Returns nil unless counters remove a conflict, and leave no further rule unknown.
   ///
+  /// - Parameter memory: That of the search which has found the conflicts.
   /// - Throws: The reason why the design with counters cannot run, or cannot be searched.
-  package init?(after found: ConflictSearch, isInterrupted: @escaping () -> Bool = { false }) throws
-  {
+  package init?(
+    after found: ConflictSearch, sharing memory: ConflictMemory = ConflictMemory(),
+    isInterrupted: @escaping () -> Bool = { false }
+  ) throws {
     let scenario: Scenario = found.scenario
     guard let counters = Counters(scenario) else { return nil }
     var needed: [String] = []
@@ -28,7 +31,7 @@ package struct CounterAdvice: Sendable {
       needed = counters.candidates.filter((needed + more).contains)
       search = try ConflictSearch(
         scenario.applying(counters.proposals.addingCounters(needed)), for: .expectations,
-        isInterrupted: isInterrupted)
+        sharing: memory, isInterrupted: isInterrupted)
     }
     let removesConflict: Bool = found.conflicts.contains { old in
       !search.conflicts.contains { $0.check == old.check && $0.transactions == old.transactions }

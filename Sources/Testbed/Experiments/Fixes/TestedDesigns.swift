@@ -17,6 +17,7 @@ final class TestedDesigns {
   let isInterrupted: @Sendable () -> Bool
   let designsOfFile: [Scenario]
   private var byIdentity: [Identity: TestedDesign] = [:]
+  private let memory: ConflictMemory = ConflictMemory()
 
   init(
     _ designs: [(scenario: Scenario, run: Run)], threads: Int, _ budget: FixBudget,
@@ -54,7 +55,8 @@ final class TestedDesigns {
   func add(_ scenario: Scenario, _ run: Run, named name: String? = nil, as identity: Identity)
     -> TestedDesign
   {
-    let design: TestedDesign = TestedDesign(scenario, run, name: name, budget, isInterrupted)
+    let design: TestedDesign = TestedDesign(
+      scenario, run, name: name, budget, memory, isInterrupted)
     byIdentity[identity] = design
     return design
   }
@@ -95,16 +97,18 @@ final class TestedDesign {
   private var completeSearch: Search?
   private var searchesByRules: [[String]: Search] = [:]
   private let budget: FixBudget
+  private let memory: ConflictMemory
   private let isInterrupted: @Sendable () -> Bool
 
   fileprivate init(
-    _ scenario: Scenario, _ run: Run, name: String?, _ budget: FixBudget,
+    _ scenario: Scenario, _ run: Run, name: String?, _ budget: FixBudget, _ memory: ConflictMemory,
     _ isInterrupted: @escaping @Sendable () -> Bool
   ) {
     self.scenario = scenario
     self.run = run
     self.name = name
     self.budget = budget
+    self.memory = memory
     self.isInterrupted = isInterrupted
   }
 
@@ -120,17 +124,12 @@ final class TestedDesign {
     if let completeSearch { return completeSearch }
     let search: Search = Result { () throws(ConflictSearch.Refusal) in
       try ConflictSearch(
-        scenario, for: purpose, onWork: budget.expect, isInterrupted: isInterrupted)
+        scenario, for: purpose, sharing: memory, onWork: budget.expect, isInterrupted: isInterrupted
+      )
     }
     record(search)
     if case .rules = purpose { completeSearch = search }
     return search
-  }
-
-  /// Stores another thread's result as `searchUntilFirstConflict`, and charges it to the budget.
-  func adopt(_ search: Search) {
-    record(search)
-    searchUntilFirstConflict = search
   }
 
   private func record(_ search: Search) {

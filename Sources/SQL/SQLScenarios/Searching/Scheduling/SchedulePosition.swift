@@ -36,8 +36,8 @@ final class SchedulePosition {
   var waitingServers: Layout.Standby.Servers = []
   /// Whether it needs something that the design does not declare, or that the scenario's failures may not cause.
   var isUndeclared: Bool = false
-  /// Equal for two positions whose sessions are the same. It is 0 without any.
-  var sessionsVersion: Int = 0
+  /// What has led to its open transactions and their locks. Nil without any.
+  var sessions: SessionHistory?
 
   // The effects of its own step.
 
@@ -63,7 +63,7 @@ final class SchedulePosition {
     (rivalry, callCount, waitCount) = (earlier.rivalry, earlier.callCount, earlier.waitCount)
     (lostCommits, hasLostAnswer) = (earlier.lostCommits, earlier.hasLostAnswer)
     waitingServers = earlier.waitingServers
-    (isUndeclared, sessionsVersion) = (earlier.isUndeclared, earlier.sessionsVersion)
+    (isUndeclared, sessions) = (earlier.isUndeclared, earlier.sessions)
   }
 
   /// Of a design with a failover. Site 1 is the standby.

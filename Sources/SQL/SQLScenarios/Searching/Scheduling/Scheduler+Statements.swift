@@ -17,19 +17,15 @@ extension Scheduler {
   /// Returns false if a transaction fails because of another, and its client retries it. A schedule in which it starts later has the
   /// same rows.
   func sendStatements(of place: Int, in position: SchedulePosition) -> Bool {
-    guard let sessions = runner.sessions, let earlier = position.origin?.earlier else {
-      return false
-    }
-    restore(sessions, to: earlier)
-    sessions.version = nil
-    guard sendToNextPoint(place, sessions, in: position), resumeWaiters(sessions, in: position)
+    guard runner.sessions != nil, sendToNextPoint(place, in: position), resumeWaiters(in: position)
     else { return false }
     if canCatchDeadlock(at: position) {
-      position.move?.addPause(sessions.region.resolveDeadlock())
-      guard resumeWaiters(sessions, in: position) else { return false }
+      let pause: Duration = runner.answer(to: .deadlockTimeout, after: &position.sessions).pause
+      position.move?.addPause(pause)
+      guard resumeWaiters(in: position) else { return false }
     }
     let hasSessions: Bool = position.requests.contains { $0.hasSession && $0.progress.next != nil }
-    position.sessionsVersion = hasSessions ? sessions.newVersion() : 0
+    if !hasSessions { position.sessions = nil }
     guard let victim = position.deadlockedRequests.first else { return true }
     position.failed = victim.progress
     position.isDeadEnd = true
@@ -42,34 +38,16 @@ extension Scheduler {
     return !runner.region.retriesConflicts && calls.contains(where: runner.region.catchesErrors)
   }
 
-  /// Sends the statements again that have led to a position since its last point without open transactions.
-  private func restore(_ sessions: SearchSessions, to position: SchedulePosition) {
-    let later: [SchedulePosition] = Array(
-      sequence(first: position) { $0.origin?.earlier }.prefix {
-        $0.sessionsVersion != 0 && $0.sessionsVersion != sessions.version
-      })
-    if (later.last?.origin?.earlier ?? position).sessionsVersion == 0 { sessions.close() }
-    for own in later.reversed() {
-      guard let (earlier, step) = own.origin, earlier.sessionsVersion != own.sessionsVersion else {
-        continue
-      }
-      _ = take(step, at: earlier)
-      sessions.version = own.sessionsVersion
-    }
-  }
-
-  private func sendToNextPoint(
-    _ place: Int, _ sessions: SearchSessions, in position: SchedulePosition
-  ) -> Bool {
+  private func sendToNextPoint(_ place: Int, in position: SchedulePosition) -> Bool {
     let request: OpenRequest = position.requests[place]
     if request.transaction == nil {
       let state: SearchState = state(of: request.site, in: position)
-      position.requests[place].transaction = sessions.region.begin(
+      position.requests[place].transaction = runner.region.begin(
         runner.timedCall(of: request.progress, on: state), client: request.number)
       position.requests[place].firstContent = state.rowContent(of: request.searched.uses)
     }
     while true {
-      switch send(place, sessions, in: position) {
+      switch send(place, in: position) {
       case .aborted: return false
       case .waiting, .ended: return true
       case .open(_, let access):
@@ -97,34 +75,31 @@ extension Scheduler {
   }
 
   /// A server continues a statement as soon as its lock is free, so that is no step of its own.
-  private func resumeWaiters(_ sessions: SearchSessions, in position: SchedulePosition) -> Bool {
-    while let number = sessions.region.nextRunnable() {
+  private func resumeWaiters(in position: SchedulePosition) -> Bool {
+    while let number = runner.answer(to: .wakeUp, after: &position.sessions).runnableCall {
       guard
         let place = position.requests.firstIndex(where: { $0.transaction?.call.number == number })
       else { continue }
-      var reply: TrialRegion.Reply = send(place, sessions, in: position)
+      var reply: TrialRegion.Reply = send(place, in: position)
       // The rest of a transaction that no client can pause follows at once.
       while case .open = reply, let own = position.requests[place].transaction, !splits(own.call) {
-        reply = send(place, sessions, in: position)
+        reply = send(place, in: position)
       }
       if case .aborted = reply { return false }
     }
     return true
   }
 
-  private func send(_ place: Int, _ sessions: SearchSessions, in position: SchedulePosition)
-    -> TrialRegion.Reply
-  {
-    let (site, number): (Int, Int) = (
-      position.requests[place].site, position.requests[place].number
-    )
-    guard var transaction = position.requests[place].transaction else {
+  private func send(_ place: Int, in position: SchedulePosition) -> TrialRegion.Reply {
+    let site: Int = position.requests[place].site
+    guard let transaction = position.requests[place].transaction else {
       preconditionFailure("the request has no open transaction")
     }
     var state: SearchState = state(of: site, in: position)
-    let (reply, draws) = runner.send(
-      &transaction, of: &position.requests[place].progress, on: state, sessions)
-    position.requests[place].transaction = transaction
+    let trip: SessionEngine.RoundTrip = runner.send(
+      transaction, of: &position.requests[place].progress, on: state, after: &position.sessions)
+    let (reply, draws): (TrialRegion.Reply, TrialRegion.Draws) = (trip.reply, trip.draws)
+    position.requests[place].transaction = trip.transaction
     position.move?.length.roundTrips += 1
     if case let drawn = draws.advanced(since: state.draws), !drawn.isEmpty {
       position.move?.sequences += drawn
@@ -146,9 +121,10 @@ extension Scheduler {
       var progress: CallProgress = position.requests[place].progress
       adopt(runner.absorb(outcome, into: &progress, on: state), from: site, in: position)
       guard endTransaction(of: place, with: progress, in: position) else { return .aborted }
-      runner.load(self.state(of: site, in: position), into: sessions)
-      sessions.region.release(transaction.call)
-      position.requests[place].holdsLocks = sessions.region.holdsLocks(client: number)
+      let release: SessionHistory.Event = .release(
+        transaction, on: self.state(of: site, in: position))
+      position.requests[place].holdsLocks =
+        runner.answer(to: release, after: &position.sessions).holdsLocks
     }
     return reply
   }

@@ -150,7 +150,7 @@ final class Scheduler {
     return runner.region.takesAdvisoryLocks(call) || !isWhole && splits(call)
   }
 
-  func splits(_ call: Call) -> Bool { layout.splitsTransactions && runner.region.canSplit(call) }
+  func splits(_ call: Call) -> Bool { layout.splitsTransactions && runner.canSplit(call) }
 
   private func runWhole(_ place: Int, isOnStandby: Bool, in position: SchedulePosition) -> Bool {
     let request: OpenRequest = position.requests[place]

@@ -50,7 +50,7 @@ struct SleepSet {
   /// Returns nil unless the step has only sent statements of one request on a session.
   private static func sleeper(at position: SchedulePosition) -> Sleeper? {
     guard let (earlier, step) = position.origin, let move = position.move, step.received.isEmpty,
-      position.sessionsVersion != earlier.sessionsVersion, position.waitCount == earlier.waitCount,
+      position.sessions !== earlier.sessions, position.waitCount == earlier.waitCount,
       move.length.pause == .zero
     else { return nil }
     let hasWoken: Bool = move.ended != nil && earlier.requests.contains(where: \.isWaiting)

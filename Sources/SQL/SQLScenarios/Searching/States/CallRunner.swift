@@ -6,7 +6,7 @@ import SQLExecution
 import ScenarioFile
 import Simulation
 
-/// One SQL engine for all states of a search.
+/// The calls of one search.
 final class CallRunner {
   /// The distance between the new keys of two lucks. It is odd, so that their remainders differ too.
   private static let serialsPerLuck: Int = 1_000_003
@@ -20,7 +20,6 @@ final class CallRunner {
   private static let stepsPerEvaluation: Int = 100
 
   private static let mostCachedResults: Int = 30_000
-  private static let workOfRoundTrip: Int = 3
 
   /// All that decides the result of a transaction.
   private struct Input: Hashable {
@@ -45,6 +44,7 @@ final class CallRunner {
   let rules: [SearchedRule]
   /// Whether a client sends a request again if it gets no answer.
   let clientsRetry: Bool
+  let engines: SearchEngines
   let region: TrialRegion
   let tables: [SQLTable]
   /// The work so far. A simple call counts 10. No bound of the search depends on a clock.
@@ -62,6 +62,8 @@ final class CallRunner {
   private(set) var readTables: Set<Int> = []
   /// The columns, each as a table and a position, that calls fill from the clock.
   var clockColumns: Set<[Int]> = []
+  /// The history of the last event that the sessions have got.
+  var lastHistory: SessionHistory?
 
   /// The transactions whose responses a rule reads.
   private let answering: Set<String>
@@ -71,7 +73,8 @@ final class CallRunner {
   private let serialsPerCall: Int
   /// The most conditions that one transaction has evaluated on a serial state, and at least some.
   private var mostEvaluations: Int
-  private var loaded: LoadedRows = LoadedRows()
+  /// The rows on which the last whole transaction has run.
+  private var lastRows: [Key: RowVersion] = [:]
   /// The serial numbers and UUIDs that calls have got.
   private var newKeys: Set<Datum> = []
   private var outputs: [Input: Output] = [:]
@@ -79,18 +82,18 @@ final class CallRunner {
   private let isStepwise: Bool
 
   /// The engine for open transactions. It is nil, and the search has a gap, if the rows cannot be loaded into it.
-  private(set) lazy var sessions: SearchSessions? = {
-    do { return SearchSessions(try TrialRegion(beside: region, of: workload)) } catch {
+  private(set) lazy var sessions: SessionEngine? = {
+    do { return try engines.sessions.get() } catch {
       limit = limit ?? "the rows cannot be loaded: \(error)"
       return nil
     }
   }()
 
   init(
-    _ workload: SQLWorkload, _ database: UserDatabase, _ scenario: Scenario, _ rules: [SearchedRule]
-  )
-    throws
-  {
+    _ workload: SQLWorkload, _ database: UserDatabase, _ scenario: Scenario,
+    _ rules: [SearchedRule],
+    sharing memory: ConflictMemory
+  ) throws {
     let options: SQLOptions = scenario.strategy.capabilities.sqlOptions ?? SQLOptions()
     (self.workload, self.rules) = (workload, rules)
     clientsRetry = scenario.workload.load.retries != nil
@@ -104,7 +107,9 @@ final class CallRunner {
     mostEvaluations = workload.transactions.reduce(200) { most, transaction in
       max(most, transaction.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20)
     }
-    region = try TrialRegion(database, of: workload, options, keepsResults: !answering.isEmpty)
+    engines = try SearchEngines.engines(
+      for: workload, database, in: scenario, keepsResults: !answering.isEmpty, from: memory)
+    region = engines.region
     // The functions of earlier searches do not count.
     work = 0
   }
@@ -191,7 +196,7 @@ final class CallRunner {
     var progress: CallProgress = CallProgress(call: call, next: call.call)
     guard let request = workload.transactions[call.transaction].request else { return progress }
     follow(region.start(request, call.call.arguments), in: &progress)
-    add(region.log, to: &progress)
+    add(EngineLog(region.log), to: &progress)
     return progress
   }
 
@@ -209,19 +214,19 @@ final class CallRunner {
     }
   }
 
-  private func add(_ log: CallLog, to progress: inout CallProgress) {
+  func add(_ log: EngineLog, to progress: inout CallProgress) {
     progress.readings += readings(in: log, of: progress.call.transaction)
     progress.statements += log.statements
   }
 
-  private func readings(in log: CallLog, of transaction: Int) -> [CallTrace.Reading] {
+  private func readings(in log: EngineLog, of transaction: Int) -> [CallTrace.Reading] {
     work += log.statements.count
     return log.readings.map { (reach.site(of: $0.condition, in: transaction), $0) }
   }
 
   /// Runs a call's next transaction. It returns the same state if a plain transaction has changed nothing.
   ///
-  /// The engine runs a transaction, and any function behind it, only once for each content of its tables.
+  /// A transaction, and any function behind it, runs only once for each content of its tables.
   ///
   /// - Parameter isReachable: Whether calls can reach the state one after another. On any other, a loop may never end.
   func advance(_ progress: inout CallProgress, on state: SearchState, isReachable: Bool)
@@ -237,43 +242,26 @@ final class CallRunner {
         content: state.content(of: own.plan.transaction.uses))
     }
     if let known = outputs[input] { return absorb(known, into: &progress, on: state) }
-    load(state, into: region, &loaded)
-    region.log.mostSteps = isReachable ? .max : mostEvaluations * Self.stepsPerEvaluation
-    let outcome: TrialRegion.Outcome = region.execute(
-      timed, sequences: (state.draws, own.caller.sequenceOffset, sequenceStride))
-    work += max(outcome.visitedRows, region.log.count) / 8
+    let (outcome, log): SearchEngines.Answer = engines.answer(
+      to: engineCall(timed, by: own.caller, on: state, isReachable: isReachable), on: state,
+      tables: own.plan.transaction.usedTables)
+    work += LoadedRows.work(from: lastRows, to: state.rows)
+    work += max(outcome.visitedRows, log.evaluations) / 8
+    lastRows = state.rows
+    if isReachable { mostEvaluations = max(mostEvaluations, log.evaluations) }
     var output: Output = output(of: outcome, on: state, isReachable: isReachable)
-    (output.readings, output.statements) = (
-      readings(in: region.log, of: own.transaction), region.log.statements
-    )
+    (output.readings, output.statements) = (readings(in: log, of: own.transaction), log.statements)
     if outputs.count >= Self.mostCachedResults { outputs = [:] }
     if outcome.limit == nil { outputs[input] = output }
     return absorb(output, into: &progress, on: state)
   }
 
-  /// Sends the next round trip of an open transaction.
-  func send(
-    _ transaction: inout SteppedTransaction, of progress: inout CallProgress, on state: SearchState,
-    _ sessions: SearchSessions
-  ) -> (reply: TrialRegion.Reply, draws: TrialRegion.Draws) {
-    load(state, into: sessions)
-    sessions.region.log.mostSteps = mostEvaluations * Self.stepsPerEvaluation
-    defer {
-      work += Self.workOfRoundTrip + sessions.region.log.count / 8
-      add(sessions.region.log, to: &progress)
-    }
-    return sessions.region.send(
-      &transaction, sequences: (state.draws, progress.call.caller.sequenceOffset, sequenceStride))
-  }
-
-  func load(_ state: SearchState, into sessions: SearchSessions) {
-    load(state, into: sessions.region, &sessions.loaded)
-  }
-
-  private func load(_ state: SearchState, into region: TrialRegion, _ loaded: inout LoadedRows) {
-    let keys: [Key] = loaded.jump(to: state)
-    region.load(keys, from: loaded.registers)
-    work += 2 * keys.count
+  func engineCall(_ call: Call, by caller: Caller, on state: SearchState, isReachable: Bool)
+    -> EngineCall
+  {
+    EngineCall(
+      call: call, sequences: (state.draws, caller.sequenceOffset, sequenceStride),
+      mostSteps: isReachable ? .max : mostEvaluations * Self.stepsPerEvaluation)
   }
 
   /// The time that passes before a call's next transaction: the search's wait, and the application's pause.
@@ -359,7 +347,6 @@ final class CallRunner {
   }
 
   private func note(_ outcome: TrialRegion.Outcome, on state: SearchState, isReachable: Bool) {
-    if isReachable { mostEvaluations = max(mostEvaluations, region.log.count) }
     // A jump can lead to numbers that the engine cannot hold. A call that never ends breaks no rule.
     if state.jump == nil, isReachable || !outcome.isOutOfSteps {
       limit = limit ?? outcome.limit
@@ -429,9 +416,7 @@ final class CallRunner {
       values[column] = .null
     }
     let hash: UInt64 = Self.hash(image.table, values) &- Self.hash(image.table, initial.values)
-    return RowVersion(
-      image, hash: hash,
-      exactHash: hash == 0 ? 0 : (hash &+ UInt64(truncatingIfNeeded: key)).scrambled)
+    return RowVersion(image, at: key, hash: hash)
   }
 
   private static func hash(_ kind: Int, _ values: [Datum]) -> UInt64 {

@@ -99,7 +99,7 @@ final class RuleChecker {
       database.tables.adopt(runner.region.rows)
       database.knownRows = runner.region.rows.count
     }
-    let keys: [Key] = database.loaded.jump(to: state)
+    let keys: [Key] = database.loaded.jump(to: state.rows)
     try database.tables.update(
       keys, from: database.loaded.registers, now: state.time)
     runner.work += 2 * keys.count + state.rows.count / 8

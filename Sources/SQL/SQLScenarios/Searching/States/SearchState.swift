@@ -13,12 +13,16 @@ final class RowVersion {
   let hash: UInt64
   /// The same with its new keys, which `hash` leaves out.
   let exactHash: UInt64
+  /// Also tells two writes of the same values apart.
+  let hashWithWriter: UInt64
 
-  init(_ image: RowImage, hash: UInt64, exactHash: UInt64) {
+  init(_ image: RowImage, at key: Key, hash: UInt64) {
     self.image = image
     packed = image.packed
     self.hash = hash
-    self.exactHash = exactHash
+    let withKey: UInt64 = (hash &+ UInt64(truncatingIfNeeded: key)).scrambled
+    exactHash = hash == 0 ? 0 : withKey
+    hashWithWriter = (withKey &+ UInt64(bitPattern: image.writer)).scrambled
   }
 }
 
@@ -104,8 +108,19 @@ final class SearchState {
   var time: Int64 { (waited + paused).nanoseconds + 1_000_000_000 + Int64(length) * 1_000_000 }
 
   /// Returns a hash of some tables and of the sequences. A transaction on those tables can see nothing else, apart from the time.
-  func content(of tables: Set<Int>) -> UInt64 {
-    let sequences: UInt64 =
+  func content(of tables: Set<Int>) -> UInt64 { hashOfDraws &+ rowContent(of: tables) }
+
+  /// The same, but it also tells equal rows of different writers apart.
+  ///
+  /// - Parameter tables: A bit for each, modulo 64.
+  func versions(in tables: UInt64) -> UInt64 {
+    rows.values.reduce(hashOfDraws) {
+      tables & 1 << ($1.image.table % 64) == 0 ? $0 : $0 &+ $1.hashWithWriter
+    }
+  }
+
+  private var hashOfDraws: UInt64 {
+    let hash: UInt64 =
       drawsHash
       ?? draws.reduce(0) { sum, sequence in
         var digest: Digest = Digest()
@@ -113,8 +128,8 @@ final class SearchState {
         digest.mix(sequence.value.start &+ sequence.value.count)
         return sum &+ digest.short.scrambled
       }
-    drawsHash = sequences
-    return sequences &+ rowContent(of: tables)
+    drawsHash = hash
+    return hash
   }
 
   func rowContent(of tables: Set<Int>) -> UInt64 { tables.reduce(0) { $0 &+ exactHashes[$1] } }
@@ -157,28 +172,5 @@ extension TrialRegion.Draws {
       return []
     }
     return compactMap { name, own in earlier[name].map { $0 == own } == true ? nil : name }
-  }
-}
-
-/// The rows that a database holds, so that a jump to another state loads only the difference.
-struct LoadedRows {
-  private var versions: [Key: RowVersion] = [:]
-  private(set) var registers: [Key: Datum] = [:]
-
-  /// Returns the keys of the rows that change.
-  mutating func jump(to state: SearchState) -> [Key] {
-    var keys: [Key] = []
-    for (key, version) in state.rows where versions[key] !== version {
-      keys.append(key)
-      registers[key] = version.packed
-    }
-    if registers.count > state.rows.count {
-      for key in versions.keys where state.rows[key] == nil {
-        keys.append(key)
-        registers[key] = nil
-      }
-    }
-    versions = state.rows
-    return keys.sorted()
   }
 }
