@@ -56,6 +56,38 @@ import class Splitbrain.TestCluster
     #expect(search.verdict == verdict)
   }
 
+  /// One transaction would stop the race within a region, but not that of two regions which merge their rows.
+  @Test(arguments: [("a/1", true), ("b/0", false)])
+  func aRequestIsBlamedOnlyForARaceOnOneServer(rival: String, isBlamed: Bool) throws {
+    let sql = """
+      SELECT count(*) AS n FROM log; COMMIT; SELECT pg_sleep(0.1); \
+      IF :n = 0 THEN INSERT INTO log VALUES (:entry); END IF;
+      """
+    let scenario = try Self.scenario(
+      sql, "strategy={kind: crdt}", "workload.clients-per-region=2", "workload.think=null",
+      "script=[{at: 0s, client: a/0, transaction: use}, {at: 50ms, client: \(rival), transaction: use}]",
+      "invariants=[{name: one, sql: 'SELECT a.id FROM log a, log b WHERE a.id <> b.id'}]")
+    let check = try Runner.run(scenario, seed: 1).run.checks.first { $0.name == "one" }
+    let explanation = try #require(check?.verdict.anomalies.first?.description)
+    #expect(explanation.contains("transaction 2 of T2"))
+    #expect(explanation.contains("ran between the transactions of") == isBlamed)
+  }
+
+  @Test(.slow, arguments: [false, true]) func aConflictNamesTheInterruptedRequest(isReversed: Bool)
+    throws
+  {
+    let entries = [
+      "{name: add, sql: 'SELECT 1; COMMIT; UPDATE users SET credits = credits + 1 WHERE id = 1'}",
+      "{name: copy, sql: 'SELECT credits FROM users WHERE id = 1; COMMIT; UPDATE users SET credits = :credits WHERE id = 2; INSERT INTO log SELECT gen_random_uuid() FROM users WHERE id = 1 AND credits <> :credits'}",
+    ]
+    let list = (isReversed ? entries.reversed() : entries).joined(separator: ", ")
+    let scenario = try Self.scenario(
+      "SELECT 1", "workload.transactions=[\(list)]",
+      "invariants=[{name: same, sql: SELECT id FROM log}]")
+    let conflict = try #require(ConflictSearch(scenario, for: .firstConflict).conflicts.first)
+    #expect(conflict.condition == "if add runs between the transactions of copy")
+  }
+
   @Test func aSearchWithOnlyGoalsIsUnknown() throws {
     let scenario = try Self.scenario(
       "UPDATE users SET credits = credits + 1 WHERE id = 1", "strategy.kind=raft",

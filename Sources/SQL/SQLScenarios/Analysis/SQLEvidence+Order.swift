@@ -30,7 +30,7 @@ extension SQLEvidence {
     }
     for (side, rows) in requests.enumerated() {
       let inside: [String] = requests.indices.filter { other in
-        other != side
+        other != side && !areMerged(rows[0], requests[other][0])
           && requests[other].contains {
             history.returns[$0] > history.calls[rows[0]] && $0 < rows[rows.count - 1]
           }
@@ -46,6 +46,13 @@ extension SQLEvidence {
       break
     }
     return lines
+  }
+
+  /// Whether two transactions commit apart, and meet only in a merge. Joining a request's transactions would not order them.
+  private func areMerged(_ row: Int, _ other: Int) -> Bool {
+    options.mergesRows && !record.commitsEachStatement
+      && history.regions[row] != history.regions[other]
+      && (record.isLocal(row) != false || record.isLocal(other) != false)
   }
 
   private func effect(of row: Int) -> String {
@@ -81,7 +88,7 @@ extension SQLEvidence {
         "they ran one after another, so their own checks had to stop them"
       } else if !shareRow {
         "they wrote different rows, and nothing compares what they had read"
-      } else if !interleaving(of: calls).isEmpty {
+      } else if record.levels.first != .serializable, !interleaving(of: calls).isEmpty {
         "at this isolation level, a write waits for the row and then goes on, whatever its transaction has read"
       } else {
         "each write found the row as the one before it had left it"

@@ -341,8 +341,12 @@ extension ConflictSearch.Conflict {
     let names: String = [transactions.dropLast().joined(separator: ", "), transactions.last ?? ""]
       .filter { !$0.isEmpty }.joined(separator: " and ")
     if splitsRequest {
-      let requests: [String] =
+      let split: [String] =
         scenario.tableWorkload?.splitRequests.filter(transactions.contains) ?? []
+      // The request that the script interrupts first has the other calls within it.
+      let interrupted: [String] = turns.compactMap(\.call).filter { !$0.transactionTimes.isEmpty }
+        .map(\.name)
+      let requests: [String] = interrupted.filter(split.contains) + split
       let subject: String =
         !isConcurrent
         ? (needsFault ? "a fault comes" : "a client reads")
