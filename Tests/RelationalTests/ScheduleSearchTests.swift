@@ -41,6 +41,67 @@ import Testing
     }
   }
 
+  /// In a serial order, the second call finds the tug busy. Beside an open transaction, it gives up although the tug is idle.
+  @Test(
+    .slow,
+    arguments: [
+      "SELECT id AS tug FROM tugs WHERE NOT busy ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED;",
+      "SELECT max(id) AS tug FROM tugs WHERE NOT busy AND pg_try_advisory_xact_lock(id);",
+      """
+      BEGIN SELECT id AS tug FROM tugs WHERE NOT busy FOR UPDATE NOWAIT; \
+      EXCEPTION WHEN lock_not_available THEN SELECT NULL::integer AS tug; END;
+      """,
+    ])
+  func serializableDoesNotOrderACallThatAvoidsALock(claim: String) throws {
+    let race = Race(
+      testDescription: "", design: "regions: [a, b, c]\nstrategy: {kind: async-primary}",
+      schema:
+        "CREATE TABLE tows (id uuid PRIMARY KEY); CREATE TABLE tugs (id integer PRIMARY KEY, busy boolean); CREATE TABLE refusals (id uuid PRIMARY KEY, idle integer)",
+      data: "INSERT INTO tugs VALUES (1, false)",
+      transactions: """
+        {name: tow, params: {ship: uuid}, sql: "\(claim) IF :tug IS NULL THEN \
+        INSERT INTO refusals SELECT :ship, count(*) FROM tugs WHERE NOT busy; \
+        ELSE UPDATE tugs SET busy = true WHERE id = :tug; INSERT INTO tows VALUES (:ship); END IF;"}
+        """,
+      rule: "SELECT id FROM refusals WHERE idle > 0", options: "isolation: serializable",
+      fix: (claim, "SELECT id AS tug FROM tugs WHERE NOT busy FOR UPDATE;"), condition: "", calls: 2
+    )
+    #expect(try ConflictSearch(race.scenario(isFixed: false)).verdict == .violated)
+    #expect(try ConflictSearch(race.scenario(isFixed: true)).verdict == .holds)
+  }
+
+  @Test(.slow) func aHandlerOfASerializationFailureIsReached() throws {
+    let race = Race(
+      testDescription: "", design: "regions: [a, b, c]\nstrategy: {kind: async-primary}",
+      schema:
+        "CREATE TABLE tugs (id integer PRIMARY KEY, busy boolean); CREATE TABLE refusals (id uuid PRIMARY KEY)",
+      data: "INSERT INTO tugs VALUES (1, false)",
+      transactions: """
+        {name: tow, params: {ship: uuid}, sql: "BEGIN SELECT count(*) AS idle FROM tugs WHERE NOT busy; ABORT IF :idle = 0; \
+        UPDATE tugs SET busy = true; EXCEPTION WHEN serialization_failure THEN INSERT INTO refusals VALUES (:ship); END;"}
+        """,
+      rule: "SELECT id FROM refusals", options: "isolation: serializable", fix: ("", ""),
+      condition: "", calls: 2)
+    #expect(try ConflictSearch(race.scenario(isFixed: false)).verdict == .violated)
+  }
+
+  /// Another call gets the lock before the commit, and reads the old count.
+  @Test(.slow) func aLockThatEndsBeforeItsCommitProtectsNothing() throws {
+    let race = Race(
+      testDescription: "", design: "regions: [a, b, c]\nstrategy: {kind: async-primary}",
+      schema: "CREATE TABLE meter (id integer PRIMARY KEY, n integer, m integer)",
+      data: "INSERT INTO meter VALUES (1, 0, 0)",
+      transactions: """
+        {name: count, sql: "SELECT pg_advisory_lock(3); SELECT n AS old FROM meter WHERE id = 1; \
+        UPDATE meter SET n = :old + 1, m = m + 1 WHERE id = 1; SELECT pg_advisory_unlock(3)"}
+        """,
+      rule: "SELECT id FROM meter WHERE n <> m",
+      fix: ("SELECT pg_advisory_unlock", "COMMIT; SELECT pg_advisory_unlock"), condition: "",
+      calls: 2)
+    #expect(try ConflictSearch(race.scenario(isFixed: false)).verdict == .violated)
+    #expect(try ConflictSearch(race.scenario(isFixed: true)).verdict == .holds)
+  }
+
   /// A reader that follows a sequence or a clock skips the row of a slower transaction. No isolation level orders those values.
   @Test(.slow, arguments: [("bigserial", "0"), ("timestamptz DEFAULT now()", "'2000-01-01'")])
   func serializableDoesNotOrderDrawnValues(type: String, start: String) throws {

@@ -250,11 +250,27 @@ extension SQLWorkload {
   /// Whether the results of a transaction can depend on open transactions that use none of its rows.
   package func observesSessions(_ transaction: Int) -> Bool {
     // The statements of a Swift function are not known before it runs.
-    transactions[transaction].isFunction
-      || bodies(of: transaction).contains {
-        $0.locksTables || $0.resolvedUsage.avoidsLockWaits
-          || $0.calls(["_advisory_", "txid_", "_xact_id", "_snapshot"])
-      }
+    transactions[transaction].isFunction || meetsOpenTransactions(transaction)
+      || bodies(of: transaction).contains { $0.locksTables || $0.calls(["_advisory_"]) }
+  }
+
+  /// Whether some statement can affect or see another transaction before either has ended, other than by making one wait for that
+  /// end. It skips or tries a lock, uses a lock of the connection, or reads the IDs of transactions.
+  package func meetsOpenTransactions(_ transaction: Int) -> Bool {
+    let functions: [String] = [
+      "try_advisory", "advisory_lock", "advisory_unlock", "txid_", "_xact_id", "_snapshot",
+    ]
+    return bodies(of: transaction).contains {
+      $0.resolvedUsage.avoidsLockWaits || $0.calls(functions)
+    }
+  }
+
+  /// Whether a transaction can do what it does in no serial order, even at serializable.
+  package func escapesSerialOrder(_ transaction: Int) -> Bool {
+    guard let isolation else { return false }
+    let goesOnAfterConflict: Bool =
+      isolation.retries == 0 && transactions[transaction].request?.catchesErrors == true
+    return goesOnAfterConflict || meetsOpenTransactions(transaction)
   }
 
   private func bodies(of transaction: Int) -> [TransactionBody] {

@@ -146,7 +146,8 @@ final class GroupSearch {
   ) -> Bool {
     guard !one.hasSeveralTransactions, !other.hasSeveralTransactions else { return true }
     guard let merger = layouts.merger else {
-      return layouts.overlapsTransactions || rule.responses != nil
+      return layouts.overlapsTransactions || rule.responses != nil || one.escapesSerialOrder
+        || other.escapesSerialOrder
     }
     return !merger.isCoordinated(one.index) || !merger.isCoordinated(other.index)
   }

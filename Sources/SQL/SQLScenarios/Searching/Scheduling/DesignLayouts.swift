@@ -65,8 +65,10 @@ struct DesignLayouts {
     -> [Layout]
   {
     let profiles: ClientProfiles = ClientProfiles(group, runner)
-    var usual: [Layout] = usualLayouts(
-      splitting: overlapsTransactions || Self.searchesDrawnValues(group, runner))
+    let needsOverlap: Bool =
+      overlapsTransactions || group.contains(where: \.escapesSerialOrder)
+      || Self.searchesDrawnValues(group, runner)
+    var usual: [Layout] = usualLayouts(splitting: needsOverlap)
     for index in usual.indices where profiles.canDiffer {
       let own: Layout = usual[index]
       let sharesSite: Bool = own.clients.count == 1 || own.splitsTransactions

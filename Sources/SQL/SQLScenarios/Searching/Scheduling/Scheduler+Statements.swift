@@ -63,6 +63,7 @@ extension Scheduler {
 
   /// Whether another call can tell when a statement has run, or can change its result. Otherwise it joins the next step.
   private func isShared(_ access: StatementAccess, by transaction: SearchedTransaction) -> Bool {
+    guard !transaction.meetsOpenTransactions else { return true }
     let searchesCommits: Bool = access.searchedTables & writtenTables != 0
     guard !runner.region.locksGaps, !transaction.observesSessions else {
       return access.holdsMore || access.takesSnapshot || searchesCommits

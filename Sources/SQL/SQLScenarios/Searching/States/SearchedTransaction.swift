@@ -28,6 +28,10 @@ final class SearchedTransaction {
   let takesLocks: Bool
   /// Whether it can see the locks or the IDs of open transactions, as `SKIP LOCKED` does.
   let observesSessions: Bool
+  /// Whether a statement can matter to another call although it uses no shared row, as the release of an advisory lock does.
+  let meetsOpenTransactions: Bool
+  /// Whether it must overlap other transactions even at serializable.
+  let escapesSerialOrder: Bool
   /// Whether an argument depends on the client that makes the call.
   let needsClient: Bool
   /// Whether random numbers change what it does.
@@ -55,6 +59,8 @@ final class SearchedTransaction {
     func bits(_ tables: Set<Int>) -> UInt64 { tables.reduce(0) { $0 | 1 << ($1 % 64) } }
     (usedTables, writtenTables, scannedTables) = (bits(uses), bits(writes), bits(scans))
     (takesLocks, observesSessions) = (workload.takesLocks(index), workload.observesSessions(index))
+    meetsOpenTransactions = workload.meetsOpenTransactions(index)
+    escapesSerialOrder = workload.escapesSerialOrder(index)
     needsClient = domains.contains { $0.domain.role == .client || $0.domain.role == .region }
   }
 
