@@ -160,9 +160,16 @@ pictures: build
 sqlite:
 	@pkg-config --exists sqlite3 zlib 2>/dev/null || [ "$$(uname)" = Darwin ] || .ci/apt-install libsqlite3-dev zlib1g-dev pkg-config
 
-.PHONY: live test-live
+.PHONY: live debug-live linked-live test-live
 live: sqlite
 	$(BUILD) $(RELEASE) --product splitbrain-live
+
+debug-live: sqlite
+	$(DEBUG_TESTS) $(BUILD) $(DEBUG) --product splitbrain-live
+
+# Takes the place of `live` in CI. It has the debug build of SwiftNIO, whose optimization takes minutes.
+linked-live: debug-live build
+	SWIFT=$(SWIFT) sh Tests/link-optimized.sh splitbrain-live .build/release/splitbrain-live SplitbrainLiveTool
 
 clean:
 	rm -rf dist .build .build-testbed .build-mutants Benchmarks/.build Examples/.build Examples/Adoption/.build Tools/Fuzzing/.build Tools/Mutation/.build

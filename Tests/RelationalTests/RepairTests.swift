@@ -38,7 +38,7 @@ import Testing
     (.invitations, ["SELECT pg_advisory_xact_lock(hashtext(concat(:sender)));"]),
   ]
 
-  @Test(.slow, arguments: expected)
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 2, of: expected))
   func aRaceGetsTheRepairOfItsKind(application: RacyApplication, added: [String]) throws {
     let remedy = try #require(Self.fix(of: application.yaml).search.remedy)
     let repair = try #require(remedy.repair)
