@@ -254,8 +254,8 @@ extension SQLWorkload {
       || bodies(of: transaction).contains { $0.locksTables || $0.calls(["_advisory_"]) }
   }
 
-  /// Whether some statement can affect or see another transaction before either has ended, other than by making one wait for that
-  /// end. It skips or tries a lock, uses a lock of the connection, or reads the IDs of transactions.
+  /// Whether a transaction skips or tries a lock, uses an advisory lock of its connection, or reads the IDs of transactions.
+  /// Its result can then depend on another transaction that is still open.
   package func meetsOpenTransactions(_ transaction: Int) -> Bool {
     let functions: [String] = [
       "try_advisory", "advisory_lock", "advisory_unlock", "txid_", "_xact_id", "_snapshot",

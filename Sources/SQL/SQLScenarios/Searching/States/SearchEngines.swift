@@ -1,5 +1,5 @@
 // The SQL engines of the search for conflicts. They remember each answer, also for the searches of other designs of the same
-// application. A search counts the same work for a remembered answer as for a new one, so it ends at the same point.
+// application. A search counts the same work for a remembered answer as for a new one, so sharing does not widen its budget.
 
 import Histories
 import Relational
@@ -57,7 +57,7 @@ final class SearchEngines {
     (self.region, self.workload, self.identity) = (region, workload, identity)
   }
 
-  /// The identity leaves out only what is known to act between the calls, so that any other difference prevents the sharing.
+  /// Returns a text of the workload and the options. It omits only the options that cannot change the result of a call.
   private static func identity(
     of workload: SQLWorkload, in scenario: Scenario, _ options: SQLOptions, _ keepsResults: Bool
   ) -> String? {

@@ -24,7 +24,7 @@ final class SessionHistory {
   let rows: [Key: RowVersion]
   /// Equal for two histories that leave the same sessions.
   let hash: UInt64
-  /// The work of repeating all its events.
+  /// The work of repeating all its events. `CallRunner` adds that of the last event.
   var work: Int
   /// A bit for each table that its calls can use, modulo 64.
   private let tables: UInt64
